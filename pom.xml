@@ -21,6 +21,7 @@
   <modules>
     <module>tests/format</module>
     <module>bundles/spi</module>
+    <module>bundles/internal</module>
     <module>bundles/launcher-api</module>
     <module>bundles/wire</module>
     <module>bundles/lmdb-binding</module>

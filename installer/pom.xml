@@ -71,6 +71,11 @@
     </dependency>
     <dependency>
       <groupId>io.waystation</groupId>
+      <artifactId>waystation-internal</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.waystation</groupId>
       <artifactId>waystation-wire</artifactId>
       <version>${project.version}</version>
     </dependency>

@@ -17,7 +17,7 @@
   <dependencies>
     <dependency>
       <groupId>io.waystation</groupId>
-      <artifactId>waystation-spi</artifactId>
+      <artifactId>waystation-internal</artifactId>
       <version>${project.version}</version>
     </dependency>
     <dependency>

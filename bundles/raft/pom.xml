@@ -15,7 +15,7 @@
   <dependencies>
     <dependency>
       <groupId>io.waystation</groupId>
-      <artifactId>waystation-spi</artifactId>
+      <artifactId>waystation-internal</artifactId>
       <version>${project.version}</version>
     </dependency>
     <!-- What it would bring and what is left out: docs/design/replication.md#sofajraft -->

@@ -117,6 +117,7 @@
         <include>io.waystation:waystation-drill</include>
         <include>io.waystation:waystation-wire</include>
         <include>io.waystation:waystation-spi</include>
+        <include>io.waystation:waystation-internal</include>
         <include>io.waystation:waystation-store-lmdb</include>
         <include>org.lmdbjava:*</include>
         <include>com.github.jnr:*</include>

@@ -51,7 +51,7 @@ add_library() {
 
 for name in spi wire client openmessaging test; do
   copy_sources "$name" "$name"
-  document "$name" "$name" -subpackages "$(find "$work/$name/sources" -mindepth 1 -maxdepth 1 -printf '%f\n' | paste -sd:)" -exclude io.waystation.internal
+  document "$name" "$name" -subpackages "$(find "$work/$name/sources" -mindepth 1 -maxdepth 1 -printf '%f\n' | paste -sd:)"
 done
 copy_sources jms-javax jms
 document jms-javax jms io.waystation.jms

@@ -1,7 +1,7 @@
 package io.waystation.webapp;
 
+import io.waystation.internal.transport.NodeTransport;
 import io.waystation.management.api.HttpApi;
-import io.waystation.spi.transport.NodeTransport;
 
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;

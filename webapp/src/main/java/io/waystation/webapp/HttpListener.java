@@ -1,8 +1,8 @@
 package io.waystation.webapp;
 
+import io.waystation.internal.alarm.NodeAlarmSource;
+import io.waystation.internal.tls.NodeTls;
 import io.waystation.management.api.HttpApi;
-import io.waystation.spi.alarm.NodeAlarmSource;
-import io.waystation.spi.tls.NodeTls;
 import io.waystation.webapp.ConsoleComponent.Settings;
 import io.waystation.webapp.api.MetricsAccess;
 import io.waystation.webapp.proxy.ProxySupport;

@@ -1,9 +1,9 @@
 package io.waystation.apiclient;
 
-import io.waystation.spi.certificate.ClientCertificates;
-import io.waystation.spi.tls.TlsContexts;
-import io.waystation.spi.tls.TlsFiles;
-import io.waystation.spi.tls.TlsIdentity;
+import io.waystation.internal.certificate.ClientCertificates;
+import io.waystation.internal.tls.TlsContexts;
+import io.waystation.internal.tls.TlsFiles;
+import io.waystation.internal.tls.TlsIdentity;
 import io.waystation.wire.net.TlsOptions;
 
 import java.nio.file.Files;

@@ -2,11 +2,11 @@ package io.waystation.controller;
 
 import io.waystation.controller.Revision.Change;
 import io.waystation.controller.options.ConfigurationCatalogue;
+import io.waystation.internal.route.ClientZones;
+import io.waystation.internal.transport.NodeTransport;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.replication.GroupOptions;
-import io.waystation.spi.route.ClientZones;
-import io.waystation.spi.transport.NodeTransport;
 
 import java.util.ArrayList;
 import java.util.Collections;

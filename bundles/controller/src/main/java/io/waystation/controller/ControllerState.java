@@ -1,9 +1,9 @@
 package io.waystation.controller;
 
 import io.waystation.controller.GroupCommand.Configure;
+import io.waystation.internal.topology.GroupDefinition;
+import io.waystation.internal.topology.Topology;
 import io.waystation.spi.GroupName;
-import io.waystation.spi.topology.GroupDefinition;
-import io.waystation.spi.topology.Topology;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,6 @@
 package io.waystation.controller;
 
-import io.waystation.spi.secret.SecretsKey;
+import io.waystation.internal.secret.SecretsKey;
 import io.waystation.spi.text.Text;
 
 import java.nio.charset.StandardCharsets;

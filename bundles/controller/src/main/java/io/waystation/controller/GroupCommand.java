@@ -1,11 +1,11 @@
 package io.waystation.controller;
 
+import io.waystation.internal.mastership.ReplicaReport;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.Term;
 import io.waystation.spi.mastership.LogEnd;
 import io.waystation.spi.mastership.NextEra;
-import io.waystation.spi.mastership.ReplicaReport;
 
 import java.util.List;
 import java.util.Map;

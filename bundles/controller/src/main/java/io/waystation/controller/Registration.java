@@ -1,8 +1,8 @@
 package io.waystation.controller;
 
+import io.waystation.internal.mastership.ReplicaIdentity;
+import io.waystation.internal.mastership.ReplicaReport;
 import io.waystation.spi.mastership.Era;
-import io.waystation.spi.mastership.ReplicaIdentity;
-import io.waystation.spi.mastership.ReplicaReport;
 
 /**
  * The controller's record of a replica's latest start. Each start of a replica is called an

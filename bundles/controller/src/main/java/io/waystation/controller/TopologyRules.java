@@ -1,12 +1,12 @@
 package io.waystation.controller;
 
+import io.waystation.internal.topology.GroupDefinition;
+import io.waystation.internal.topology.Topology;
 import io.waystation.spi.Check;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.text.Text;
-import io.waystation.spi.topology.GroupDefinition;
-import io.waystation.spi.topology.Topology;
 
 import java.util.Optional;
 import java.util.Set;

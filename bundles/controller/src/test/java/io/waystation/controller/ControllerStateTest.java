@@ -14,11 +14,11 @@ import io.waystation.controller.Election.Cause;
 import io.waystation.controller.Election.Times;
 import io.waystation.controller.Election.Votes;
 import io.waystation.controller.GroupRecord.Phase;
+import io.waystation.internal.mastership.ReplicaIdentity;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.Term;
 import io.waystation.spi.mastership.LogEnd;
 import io.waystation.spi.mastership.Reach;
-import io.waystation.spi.mastership.ReplicaIdentity;
 
 import org.junit.jupiter.api.Test;
 

@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.waystation.controller.compat.DocumentParts;
+import io.waystation.internal.secret.SecretsKey;
 import io.waystation.spi.cluster.ClusterFeatures;
 import io.waystation.spi.cluster.FeatureLevel;
-import io.waystation.spi.secret.SecretsKey;
 
 import org.junit.jupiter.api.Test;
 

@@ -2,12 +2,12 @@ package io.waystation.controller;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.waystation.internal.mastership.ReplicaIdentity;
+import io.waystation.internal.mastership.ReplicaReport;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.Term;
 import io.waystation.spi.mastership.LogEnd;
-import io.waystation.spi.mastership.ReplicaIdentity;
-import io.waystation.spi.mastership.ReplicaReport;
 
 import java.util.HashMap;
 import java.util.List;

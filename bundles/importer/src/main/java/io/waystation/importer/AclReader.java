@@ -2,9 +2,9 @@ package io.waystation.importer;
 
 import io.waystation.importer.ImportReport.Kind;
 import io.waystation.importer.ImportReport.Result;
-import io.waystation.spi.access.ClientKeys;
-import io.waystation.spi.access.Permission;
-import io.waystation.spi.access.Permissions;
+import io.waystation.internal.access.ClientKeys;
+import io.waystation.internal.access.Permission;
+import io.waystation.internal.access.Permissions;
 
 import org.jspecify.annotations.Nullable;
 

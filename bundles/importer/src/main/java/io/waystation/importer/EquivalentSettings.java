@@ -1,7 +1,7 @@
 package io.waystation.importer;
 
+import io.waystation.internal.settings.catalog.SettingsCatalog;
 import io.waystation.spi.settings.Setting;
-import io.waystation.spi.settings.catalog.SettingsCatalog;
 
 import java.util.Map;
 import java.util.TreeMap;

@@ -8,7 +8,7 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 
 import io.waystation.importer.ImportReport.Kind;
 import io.waystation.importer.ImportReport.Result;
-import io.waystation.spi.access.SystemGroups;
+import io.waystation.internal.access.SystemGroups;
 import io.waystation.wire.WireException;
 import io.waystation.wire.body.QueueData;
 import io.waystation.wire.body.RetryDelays;

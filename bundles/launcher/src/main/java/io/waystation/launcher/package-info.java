@@ -4,7 +4,7 @@
  * <h2>1. Bundle locations</h2>
  * <p>The jars in {@code bundles/<level>-<name>/} of the installation are installed at start level {@code <level>}: 10 for the container, 20 for libraries and 30 for Waystation. Jars in {@code plugins/} of the installation or the home directory are installed, updated and removed at run time, at level 40. If a bundle in {@code bundles/} fails to start, the node exits with code 1. A plugin that fails to start is logged and does not affect other bundles.
  * <h2>2. Settings</h2>
- * <p>{@link io.waystation.spi.settings.catalog.SettingsCatalog} declares each setting with its type, default and description. Before level 20 starts, the launcher writes all settings to ConfigurationAdmin, under {@code io.waystation.node} and each role's PID. Property names are those of the settings file. Values are typed: a port or integer is an {@code Integer} or {@code Long}, a list is a {@code String[]}, and the rest are {@code String} or {@code Boolean}. A component declares the settings that it needs:
+ * <p>{@link io.waystation.internal.settings.catalog.SettingsCatalog} declares each setting with its type, default and description. Before level 20 starts, the launcher writes all settings to ConfigurationAdmin, under {@code io.waystation.node} and each role's PID. Property names are those of the settings file. Values are typed: a port or integer is an {@code Integer} or {@code Long}, a list is a {@code String[]}, and the rest are {@code String} or {@code Boolean}. A component declares the settings that it needs:
  * <pre>{@code
  * @Component(
  *         configurationPid = {"io.waystation.node", "io.waystation.broker"},

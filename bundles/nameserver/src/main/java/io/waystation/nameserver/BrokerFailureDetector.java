@@ -1,8 +1,8 @@
 package io.waystation.nameserver;
 
+import io.waystation.internal.route.BrokerRoute;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
-import io.waystation.spi.route.BrokerRoute;
 import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.RequestCode;
 import io.waystation.wire.net.Addresses;

@@ -1,11 +1,11 @@
 package io.waystation.nameserver;
 
+import io.waystation.internal.route.BrokerRoute;
+import io.waystation.internal.route.ClientZones;
+import io.waystation.internal.route.PublishedAddress;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.Term;
-import io.waystation.spi.route.BrokerRoute;
-import io.waystation.spi.route.ClientZones;
-import io.waystation.spi.route.PublishedAddress;
 
 import java.util.Collections;
 import java.util.Comparator;

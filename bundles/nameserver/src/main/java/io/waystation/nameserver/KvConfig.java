@@ -1,8 +1,8 @@
 package io.waystation.nameserver;
 
-import io.waystation.spi.alarm.NodeAlarmSource;
+import io.waystation.internal.alarm.NodeAlarmSource;
+import io.waystation.internal.alarm.SharedLimit;
 import io.waystation.spi.alarm.ReplicaAlarm;
-import io.waystation.spi.alarm.SharedLimit;
 import io.waystation.wire.ResponseCode;
 import io.waystation.wire.WireException;
 

@@ -3,9 +3,9 @@ package io.waystation.nameserver;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.waystation.internal.file.DurableFiles;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
-import io.waystation.spi.file.DurableFiles;
 import io.waystation.wire.ResponseCode;
 import io.waystation.wire.WireException;
 

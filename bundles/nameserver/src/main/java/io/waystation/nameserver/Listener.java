@@ -1,6 +1,6 @@
 package io.waystation.nameserver;
 
-import io.waystation.spi.route.PublishedAddress;
+import io.waystation.internal.route.PublishedAddress;
 
 /**
  * The port through which a client has reached the name server

@@ -1,13 +1,13 @@
 package io.waystation.nameserver;
 
+import io.waystation.internal.route.BrokerRoute;
+import io.waystation.internal.route.PublishedAddress;
+import io.waystation.internal.route.TopicRoute;
 import io.waystation.nameserver.SharedEntry.Replica;
 import io.waystation.nameserver.SharedEntry.Topics;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.Term;
-import io.waystation.spi.route.BrokerRoute;
-import io.waystation.spi.route.PublishedAddress;
-import io.waystation.spi.route.TopicRoute;
 
 import org.jspecify.annotations.Nullable;
 

@@ -7,8 +7,8 @@ import com.hazelcast.internal.networking.InboundHandler;
 import com.hazelcast.internal.networking.OutboundHandler;
 import com.hazelcast.nio.MemberSocketInterceptor;
 
+import io.waystation.internal.tls.RouteEncryption;
 import io.waystation.nameserver.SecretHandshake.Session;
-import io.waystation.spi.tls.RouteEncryption;
 
 import org.jspecify.annotations.Nullable;
 

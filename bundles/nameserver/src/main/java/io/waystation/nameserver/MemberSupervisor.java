@@ -7,7 +7,7 @@ import com.hazelcast.core.LifecycleService;
 import com.hazelcast.internal.util.AddressUtil;
 import com.hazelcast.topic.ITopic;
 
-import io.waystation.spi.env.BackgroundExecutor;
+import io.waystation.internal.env.BackgroundExecutor;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

@@ -1,14 +1,14 @@
 package io.waystation.nameserver;
 
+import io.waystation.internal.alarm.SharedLimit;
+import io.waystation.internal.route.ClientZones;
+import io.waystation.internal.route.RouteOverlay;
+import io.waystation.internal.route.RouteRegistry;
+import io.waystation.internal.tls.RouteEncryption;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
 import io.waystation.spi.alarm.ReplicaAlarm;
-import io.waystation.spi.alarm.SharedLimit;
-import io.waystation.spi.route.ClientZones;
-import io.waystation.spi.route.RouteOverlay;
-import io.waystation.spi.route.RouteRegistry;
-import io.waystation.spi.tls.RouteEncryption;
 import io.waystation.wire.net.IoThreads;
 import io.waystation.wire.net.RemotingClient;
 import io.waystation.wire.net.RemotingServer;

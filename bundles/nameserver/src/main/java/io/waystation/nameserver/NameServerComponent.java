@@ -1,19 +1,19 @@
 package io.waystation.nameserver;
 
+import io.waystation.internal.access.ClientAccess;
+import io.waystation.internal.alarm.NodeAlarmSource;
+import io.waystation.internal.route.ClientNetworks;
+import io.waystation.internal.route.ClientZones;
+import io.waystation.internal.route.RouteOverlay;
+import io.waystation.internal.route.RouteRegistry;
+import io.waystation.internal.tls.NodeTls;
+import io.waystation.internal.tls.RouteEncryption;
+import io.waystation.internal.topology.ClusterTopology;
+import io.waystation.internal.topology.NodeInfo;
+import io.waystation.internal.transport.NodeTransport;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
-import io.waystation.spi.access.ClientAccess;
-import io.waystation.spi.alarm.NodeAlarmSource;
-import io.waystation.spi.route.ClientNetworks;
-import io.waystation.spi.route.ClientZones;
-import io.waystation.spi.route.RouteOverlay;
-import io.waystation.spi.route.RouteRegistry;
-import io.waystation.spi.tls.NodeTls;
-import io.waystation.spi.tls.RouteEncryption;
-import io.waystation.spi.topology.ClusterTopology;
-import io.waystation.spi.topology.NodeInfo;
-import io.waystation.spi.transport.NodeTransport;
 import io.waystation.wire.net.Addresses;
 import io.waystation.wire.net.IoThreads;
 

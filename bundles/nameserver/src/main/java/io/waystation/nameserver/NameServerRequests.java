@@ -2,8 +2,8 @@ package io.waystation.nameserver;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.waystation.spi.route.ClientZones;
-import io.waystation.spi.route.RouteOverlay;
+import io.waystation.internal.route.ClientZones;
+import io.waystation.internal.route.RouteOverlay;
 import io.waystation.wire.FieldException;
 import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.RequestCode;

@@ -1,10 +1,10 @@
 package io.waystation.nameserver;
 
-import io.waystation.spi.access.AccessRules;
-import io.waystation.spi.access.ClientAccess;
-import io.waystation.spi.access.ClientRights;
-import io.waystation.spi.certificate.ClientCertificates;
-import io.waystation.spi.tls.NodeTls;
+import io.waystation.internal.access.AccessRules;
+import io.waystation.internal.access.ClientAccess;
+import io.waystation.internal.access.ClientRights;
+import io.waystation.internal.certificate.ClientCertificates;
+import io.waystation.internal.tls.NodeTls;
 import io.waystation.wire.Credentials;
 import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.RequestCode;

@@ -6,18 +6,18 @@ import com.hazelcast.cluster.MembershipEvent;
 import com.hazelcast.core.LifecycleService;
 import com.hazelcast.topic.ITopic;
 
+import io.waystation.internal.route.BrokerRoute;
+import io.waystation.internal.route.PublishedAddress;
+import io.waystation.internal.route.RouteOverlay;
+import io.waystation.internal.route.RouteRegistry;
+import io.waystation.internal.route.TopicRoute;
+import io.waystation.internal.tls.RouteEncryption;
 import io.waystation.nameserver.SharedEntry.Replica;
 import io.waystation.nameserver.SharedEntry.Topics;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.Term;
 import io.waystation.spi.WaystationException;
-import io.waystation.spi.route.BrokerRoute;
-import io.waystation.spi.route.PublishedAddress;
-import io.waystation.spi.route.RouteOverlay;
-import io.waystation.spi.route.RouteRegistry;
-import io.waystation.spi.route.TopicRoute;
-import io.waystation.spi.tls.RouteEncryption;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

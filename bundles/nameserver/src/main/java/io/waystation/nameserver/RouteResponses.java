@@ -1,10 +1,10 @@
 package io.waystation.nameserver;
 
+import io.waystation.internal.route.BrokerRoute;
+import io.waystation.internal.route.ClientZones;
+import io.waystation.internal.route.RouteOverlay;
+import io.waystation.internal.route.TopicRoute;
 import io.waystation.spi.GroupName;
-import io.waystation.spi.route.BrokerRoute;
-import io.waystation.spi.route.ClientZones;
-import io.waystation.spi.route.RouteOverlay;
-import io.waystation.spi.route.TopicRoute;
 import io.waystation.wire.ResponseCode;
 import io.waystation.wire.WireException;
 import io.waystation.wire.body.BrokerData;

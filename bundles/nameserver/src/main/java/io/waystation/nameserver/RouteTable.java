@@ -1,13 +1,13 @@
 package io.waystation.nameserver;
 
+import io.waystation.internal.route.BrokerRoute;
+import io.waystation.internal.route.PublishedAddress;
+import io.waystation.internal.route.RouteOverlay;
+import io.waystation.internal.route.RouteRegistry;
+import io.waystation.internal.route.TopicRoute;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.Term;
-import io.waystation.spi.route.BrokerRoute;
-import io.waystation.spi.route.PublishedAddress;
-import io.waystation.spi.route.RouteOverlay;
-import io.waystation.spi.route.RouteRegistry;
-import io.waystation.spi.route.TopicRoute;
 import io.waystation.wire.jms.JmsProtocol;
 
 import org.jspecify.annotations.Nullable;

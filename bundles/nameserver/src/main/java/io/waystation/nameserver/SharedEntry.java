@@ -1,14 +1,14 @@
 package io.waystation.nameserver;
 
+import io.waystation.internal.cluster.FormatVersion;
+import io.waystation.internal.route.BrokerRoute;
+import io.waystation.internal.route.PublishedAddress;
+import io.waystation.internal.route.TopicRoute;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.Term;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
-import io.waystation.spi.cluster.FormatVersion;
-import io.waystation.spi.route.BrokerRoute;
-import io.waystation.spi.route.PublishedAddress;
-import io.waystation.spi.route.TopicRoute;
 
 import org.jspecify.annotations.Nullable;
 

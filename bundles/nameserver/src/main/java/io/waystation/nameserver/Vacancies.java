@@ -1,7 +1,7 @@
 package io.waystation.nameserver;
 
+import io.waystation.internal.route.BrokerRoute;
 import io.waystation.spi.GroupName;
-import io.waystation.spi.route.BrokerRoute;
 
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;

@@ -2,10 +2,10 @@ package io.waystation.nameserver;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.waystation.internal.route.BrokerRoute;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.Term;
-import io.waystation.spi.route.BrokerRoute;
 import io.waystation.wire.net.IoThreads;
 import io.waystation.wire.net.RemotingClient;
 import io.waystation.wire.net.RemotingOptions;

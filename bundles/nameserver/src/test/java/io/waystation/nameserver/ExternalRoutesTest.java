@@ -9,9 +9,9 @@ import static io.waystation.nameserver.Routes.topic;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.waystation.internal.route.BrokerRoute;
+import io.waystation.internal.route.PublishedAddress;
 import io.waystation.spi.NodeId;
-import io.waystation.spi.route.BrokerRoute;
-import io.waystation.spi.route.PublishedAddress;
 import io.waystation.wire.body.BrokerData;
 import io.waystation.wire.body.ClusterInfo;
 import io.waystation.wire.body.TopicRouteData;

@@ -8,12 +8,12 @@ import static io.waystation.nameserver.Routes.term;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.waystation.internal.route.BrokerRoute;
+import io.waystation.internal.route.ClientZones;
+import io.waystation.internal.route.TopicRoute;
+import io.waystation.internal.route.ZoneNetworks;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
-import io.waystation.spi.route.BrokerRoute;
-import io.waystation.spi.route.ClientZones;
-import io.waystation.spi.route.TopicRoute;
-import io.waystation.spi.route.ZoneNetworks;
 import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.RequestCode;
 import io.waystation.wire.body.TopicRouteData;

@@ -16,9 +16,9 @@ import com.hazelcast.cluster.ClusterState;
 import com.hazelcast.core.Hazelcast;
 import com.hazelcast.core.HazelcastInstance;
 
+import io.waystation.internal.route.BrokerRoute;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
-import io.waystation.spi.route.BrokerRoute;
 import io.waystation.wire.net.IoThreads;
 import io.waystation.wire.net.RemotingClient;
 import io.waystation.wire.net.RemotingOptions;

@@ -10,10 +10,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.waystation.internal.route.TopicRoute;
+import io.waystation.internal.tls.RouteEncryption;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
-import io.waystation.spi.route.TopicRoute;
-import io.waystation.spi.tls.RouteEncryption;
 import io.waystation.wire.net.IoThreads;
 import io.waystation.wire.net.RemotingClient;
 import io.waystation.wire.net.RemotingOptions;

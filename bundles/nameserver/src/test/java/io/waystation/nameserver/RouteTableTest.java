@@ -14,8 +14,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.waystation.internal.route.TopicRoute;
 import io.waystation.spi.GroupName;
-import io.waystation.spi.route.TopicRoute;
 import io.waystation.wire.WireException;
 
 import org.junit.jupiter.api.Test;

@@ -1,10 +1,10 @@
 package io.waystation.nameserver;
 
+import io.waystation.internal.route.BrokerRoute;
+import io.waystation.internal.route.TopicRoute;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.Term;
-import io.waystation.spi.route.BrokerRoute;
-import io.waystation.spi.route.TopicRoute;
 
 /** Route fixtures for the name server tests. */
 final class Routes {

@@ -11,10 +11,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.waystation.internal.route.PublishedAddress;
 import io.waystation.nameserver.SharedEntry.Replica;
 import io.waystation.nameserver.SharedEntry.Topics;
 import io.waystation.spi.WaystationException;
-import io.waystation.spi.route.PublishedAddress;
 
 import org.junit.jupiter.api.Test;
 

@@ -1,5 +1,7 @@
 package io.waystation.raft;
 
+import io.waystation.internal.store.GroupStore;
+import io.waystation.internal.store.StateChanges;
 import io.waystation.raft.engine.SofaRaftGroups;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.Term;
@@ -11,8 +13,6 @@ import io.waystation.spi.log.FrameKind;
 import io.waystation.spi.log.LogFrame;
 import io.waystation.spi.log.LogMeta;
 import io.waystation.spi.log.MessageLog;
-import io.waystation.spi.store.GroupStore;
-import io.waystation.spi.store.StateChanges;
 
 import org.jspecify.annotations.Nullable;
 

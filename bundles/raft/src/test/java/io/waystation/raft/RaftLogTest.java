@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.waystation.internal.replication.AdoptedLog;
+import io.waystation.internal.store.GroupStore;
 import io.waystation.raft.RaftLogCluster.LogMember;
 import io.waystation.raft.RaftLogCluster.Stall;
 import io.waystation.raft.engine.SofaRaftGroups;
@@ -15,8 +17,6 @@ import io.waystation.spi.Term;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
 import io.waystation.spi.log.MessageLog;
-import io.waystation.spi.replication.AdoptedLog;
-import io.waystation.spi.store.GroupStore;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

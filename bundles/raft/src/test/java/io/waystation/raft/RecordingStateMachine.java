@@ -1,7 +1,7 @@
 package io.waystation.raft;
 
+import io.waystation.internal.cluster.FormatVersion;
 import io.waystation.spi.WaystationException;
-import io.waystation.spi.cluster.FormatVersion;
 
 import org.jspecify.annotations.Nullable;
 

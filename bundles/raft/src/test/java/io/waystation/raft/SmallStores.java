@@ -1,8 +1,8 @@
 package io.waystation.raft;
 
+import io.waystation.internal.store.GroupStore;
+import io.waystation.internal.store.GroupStoreProvider;
 import io.waystation.spi.GroupName;
-import io.waystation.spi.store.GroupStore;
-import io.waystation.spi.store.GroupStoreProvider;
 import io.waystation.store.lmdb.LmdbGroupStoreProvider;
 
 import java.nio.file.Path;

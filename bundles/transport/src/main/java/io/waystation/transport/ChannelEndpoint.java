@@ -1,9 +1,9 @@
 package io.waystation.transport;
 
+import io.waystation.internal.transport.ChannelListener;
+import io.waystation.internal.transport.NodeChannel;
 import io.waystation.spi.Check;
 import io.waystation.spi.NodeId;
-import io.waystation.spi.transport.ChannelListener;
-import io.waystation.spi.transport.NodeChannel;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -1,10 +1,10 @@
 package io.waystation.transport;
 
+import io.waystation.internal.file.DurableFiles;
 import io.waystation.spi.Check;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
-import io.waystation.spi.file.DurableFiles;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

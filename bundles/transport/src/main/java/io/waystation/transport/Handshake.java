@@ -6,9 +6,9 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.ssl.SslHandler;
+import io.waystation.internal.transport.ClusterSecret;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.cluster.FeatureLevel;
-import io.waystation.spi.transport.ClusterSecret;
 import io.waystation.transport.Credentials.Side;
 import io.waystation.transport.tls.PeerTls;
 

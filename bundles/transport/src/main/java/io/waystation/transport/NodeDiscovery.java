@@ -1,9 +1,9 @@
 package io.waystation.transport;
 
+import io.waystation.internal.transport.ChannelListener;
+import io.waystation.internal.transport.NodeChannel;
+import io.waystation.internal.transport.NodeTransport;
 import io.waystation.spi.NodeId;
-import io.waystation.spi.transport.ChannelListener;
-import io.waystation.spi.transport.NodeChannel;
-import io.waystation.spi.transport.NodeTransport;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

@@ -1,6 +1,6 @@
 package io.waystation.transport;
 
-import io.waystation.spi.transport.ClusterSecret;
+import io.waystation.internal.transport.ClusterSecret;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

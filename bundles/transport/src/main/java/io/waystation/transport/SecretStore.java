@@ -1,11 +1,11 @@
 package io.waystation.transport;
 
+import io.waystation.internal.file.DurableFiles;
+import io.waystation.internal.secret.KeyRing;
+import io.waystation.internal.transport.ClusterSecret;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.alarm.ReplicaAlarm;
-import io.waystation.spi.file.DurableFiles;
-import io.waystation.spi.secret.KeyRing;
 import io.waystation.spi.text.Text;
-import io.waystation.spi.transport.ClusterSecret;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

@@ -1,9 +1,9 @@
 package io.waystation.transport;
 
+import io.waystation.internal.tls.CertificateIssuer;
+import io.waystation.internal.tls.TlsFiles;
+import io.waystation.internal.tls.TlsPolicy;
 import io.waystation.spi.NodeId;
-import io.waystation.spi.tls.CertificateIssuer;
-import io.waystation.spi.tls.TlsFiles;
-import io.waystation.spi.tls.TlsPolicy;
 import io.waystation.transport.tls.TlsSetup;
 
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,6 @@
 package io.waystation.transport;
 
-import static io.waystation.spi.tls.TlsPolicy.ENFORCING;
+import static io.waystation.internal.tls.TlsPolicy.ENFORCING;
 import static io.waystation.transport.TlsNodes.await;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -8,16 +8,16 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.waystation.internal.tls.CertificateInfo;
+import io.waystation.internal.tls.Pem;
+import io.waystation.internal.tls.RouteEncryption;
+import io.waystation.internal.tls.TlsFiles;
+import io.waystation.internal.tls.TlsIdentity;
+import io.waystation.internal.tls.TlsStatus;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.cluster.ClusterFeatures;
 import io.waystation.spi.cluster.ClusterId;
 import io.waystation.spi.cluster.FeatureLevel;
-import io.waystation.spi.tls.CertificateInfo;
-import io.waystation.spi.tls.Pem;
-import io.waystation.spi.tls.RouteEncryption;
-import io.waystation.spi.tls.TlsFiles;
-import io.waystation.spi.tls.TlsIdentity;
-import io.waystation.spi.tls.TlsStatus;
 import io.waystation.transport.TlsNodes.Node;
 
 import org.junit.jupiter.api.AfterEach;

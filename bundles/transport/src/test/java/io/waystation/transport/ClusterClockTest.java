@@ -5,11 +5,11 @@ import static io.waystation.transport.Homes.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.waystation.internal.env.ThreadEnvironment;
+import io.waystation.internal.transport.NodeChannel;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.alarm.ReplicaAlarms;
 import io.waystation.spi.env.NodeClock;
-import io.waystation.spi.env.ThreadEnvironment;
-import io.waystation.spi.transport.NodeChannel;
 import io.waystation.transport.clock.ClusterClock;
 
 import org.junit.jupiter.api.AfterEach;

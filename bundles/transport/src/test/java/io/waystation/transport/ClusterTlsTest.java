@@ -1,7 +1,7 @@
 package io.waystation.transport;
 
-import static io.waystation.spi.tls.TlsPolicy.DISABLED;
-import static io.waystation.spi.tls.TlsPolicy.ENFORCING;
+import static io.waystation.internal.tls.TlsPolicy.DISABLED;
+import static io.waystation.internal.tls.TlsPolicy.ENFORCING;
 import static io.waystation.transport.TlsNodes.await;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
@@ -11,14 +11,14 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.waystation.internal.tls.CertificateInfo;
+import io.waystation.internal.tls.CertificateIssuer;
+import io.waystation.internal.tls.Pem;
+import io.waystation.internal.tls.TlsIdentity;
+import io.waystation.internal.tls.TlsStatus;
+import io.waystation.internal.transport.NodeChannel;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.WaystationException;
-import io.waystation.spi.tls.CertificateInfo;
-import io.waystation.spi.tls.CertificateIssuer;
-import io.waystation.spi.tls.Pem;
-import io.waystation.spi.tls.TlsIdentity;
-import io.waystation.spi.tls.TlsStatus;
-import io.waystation.spi.transport.NodeChannel;
 import io.waystation.transport.TlsNodes.Node;
 
 import org.junit.jupiter.api.AfterEach;

@@ -10,8 +10,8 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.netty.handler.codec.CorruptedFrameException;
+import io.waystation.internal.transport.NodeChannel;
 import io.waystation.spi.NodeId;
-import io.waystation.spi.transport.NodeChannel;
 import io.waystation.transport.Credentials.Side;
 
 import org.junit.jupiter.api.AfterEach;

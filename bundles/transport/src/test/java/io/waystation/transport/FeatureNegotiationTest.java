@@ -5,12 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.waystation.internal.cluster.UpgradeStatus;
+import io.waystation.internal.env.ThreadEnvironment;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.cluster.ClusterId;
 import io.waystation.spi.cluster.FeatureLevel;
-import io.waystation.spi.cluster.UpgradeStatus;
-import io.waystation.spi.env.ThreadEnvironment;
 import io.waystation.transport.features.NodeFeatures;
 
 import org.junit.jupiter.api.AfterEach;

@@ -7,11 +7,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.waystation.internal.transport.NodeChannel;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.cluster.ClusterFeatures;
 import io.waystation.spi.cluster.ClusterId;
 import io.waystation.spi.cluster.FeatureLevel;
-import io.waystation.spi.transport.NodeChannel;
 import io.waystation.transport.features.NodeFeatures;
 
 import org.junit.jupiter.api.AfterEach;

@@ -2,8 +2,8 @@ package io.waystation.transport;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.waystation.internal.transport.ChannelListener;
 import io.waystation.spi.NodeId;
-import io.waystation.spi.transport.ChannelListener;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

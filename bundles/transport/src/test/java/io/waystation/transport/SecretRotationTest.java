@@ -6,11 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.netty.handler.codec.CorruptedFrameException;
+import io.waystation.internal.transport.ClusterSecret;
+import io.waystation.internal.transport.ClusterSecret.Step;
+import io.waystation.internal.transport.NodeChannel;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.WaystationException;
-import io.waystation.spi.transport.ClusterSecret;
-import io.waystation.spi.transport.ClusterSecret.Step;
-import io.waystation.spi.transport.NodeChannel;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;

@@ -2,12 +2,12 @@ package io.waystation.transport;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.waystation.internal.tls.TlsFiles;
+import io.waystation.internal.tls.TlsPolicy;
+import io.waystation.internal.tls.TlsStatus;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.cluster.ClusterFeatures;
 import io.waystation.spi.cluster.FeatureLevel;
-import io.waystation.spi.tls.TlsFiles;
-import io.waystation.spi.tls.TlsPolicy;
-import io.waystation.spi.tls.TlsStatus;
 import io.waystation.transport.features.PeerLevels;
 import io.waystation.transport.tls.TlsService;
 import io.waystation.transport.tls.TlsSetup;

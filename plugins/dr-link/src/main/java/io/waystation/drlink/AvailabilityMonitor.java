@@ -1,8 +1,8 @@
 package io.waystation.drlink;
 
+import io.waystation.internal.site.SiteRole;
+import io.waystation.internal.site.SiteStatus;
 import io.waystation.spi.alarm.ReplicaAlarm;
-import io.waystation.spi.site.SiteRole;
-import io.waystation.spi.site.SiteStatus;
 
 /** Raises an alarm on a master while no reachable site accepts writes. Not thread-safe. */
 final class AvailabilityMonitor {

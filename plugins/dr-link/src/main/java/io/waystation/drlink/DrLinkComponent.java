@@ -1,16 +1,16 @@
 package io.waystation.drlink;
 
+import io.waystation.internal.health.DiskHealth;
+import io.waystation.internal.route.RouteRegistry;
+import io.waystation.internal.site.DisasterRecovery;
+import io.waystation.internal.site.SharedSettings;
+import io.waystation.internal.site.SiteConfiguration;
+import io.waystation.internal.site.SiteConfigurations;
+import io.waystation.internal.site.SiteGroup;
+import io.waystation.internal.site.SiteGroups;
+import io.waystation.internal.site.SiteMessageHandler;
+import io.waystation.internal.transport.NodeTransport;
 import io.waystation.spi.NodeId;
-import io.waystation.spi.health.DiskHealth;
-import io.waystation.spi.route.RouteRegistry;
-import io.waystation.spi.site.DisasterRecovery;
-import io.waystation.spi.site.SharedSettings;
-import io.waystation.spi.site.SiteConfiguration;
-import io.waystation.spi.site.SiteConfigurations;
-import io.waystation.spi.site.SiteGroup;
-import io.waystation.spi.site.SiteGroups;
-import io.waystation.spi.site.SiteMessageHandler;
-import io.waystation.spi.transport.NodeTransport;
 
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;

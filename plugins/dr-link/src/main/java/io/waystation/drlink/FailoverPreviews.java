@@ -1,9 +1,9 @@
 package io.waystation.drlink;
 
+import io.waystation.internal.site.DisasterRecovery;
+import io.waystation.internal.site.SiteRole;
+import io.waystation.internal.site.SiteStatus;
 import io.waystation.spi.GroupName;
-import io.waystation.spi.site.DisasterRecovery;
-import io.waystation.spi.site.SiteRole;
-import io.waystation.spi.site.SiteStatus;
 
 /**
  * Describes which messages a site failover would keep and which it would lose, based on the nodes'

@@ -1,8 +1,8 @@
 package io.waystation.drlink;
 
+import io.waystation.internal.file.DurableFiles;
+import io.waystation.internal.site.SiteEpoch;
 import io.waystation.spi.GroupName;
-import io.waystation.spi.file.DurableFiles;
-import io.waystation.spi.site.SiteEpoch;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

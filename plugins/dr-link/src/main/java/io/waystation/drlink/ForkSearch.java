@@ -1,9 +1,9 @@
 package io.waystation.drlink;
 
+import io.waystation.internal.log.Lineage;
+import io.waystation.internal.site.LogPoint;
+import io.waystation.internal.site.LogSource;
 import io.waystation.spi.cluster.FeatureLevel;
-import io.waystation.spi.log.Lineage;
-import io.waystation.spi.site.LogPoint;
-import io.waystation.spi.site.LogSource;
 
 /**
  * Finds the longest common prefix of this replica's log and the other site's log. Equal positions

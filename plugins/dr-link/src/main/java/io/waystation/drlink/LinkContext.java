@@ -2,11 +2,11 @@ package io.waystation.drlink;
 
 import io.waystation.drlink.protocol.Bandwidth;
 import io.waystation.drlink.stream.MirrorProgress;
+import io.waystation.internal.site.SiteGroup;
+import io.waystation.internal.site.SiteStatus;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
-import io.waystation.spi.site.SiteGroup;
-import io.waystation.spi.site.SiteStatus;
 
 import java.util.Optional;
 import java.util.function.BooleanSupplier;

@@ -1,10 +1,10 @@
 package io.waystation.drlink;
 
-import io.waystation.spi.route.RouteRegistry;
-import io.waystation.spi.site.SharedSettings;
-import io.waystation.spi.site.SiteGroups;
-import io.waystation.spi.site.SiteMessageHandler;
-import io.waystation.spi.transport.NodeTransport;
+import io.waystation.internal.route.RouteRegistry;
+import io.waystation.internal.site.SharedSettings;
+import io.waystation.internal.site.SiteGroups;
+import io.waystation.internal.site.SiteMessageHandler;
+import io.waystation.internal.transport.NodeTransport;
 
 import java.util.Optional;
 import java.util.function.BooleanSupplier;

@@ -3,8 +3,8 @@ package io.waystation.drlink;
 import io.waystation.drlink.net.LinkClient;
 import io.waystation.drlink.net.LinkKeys;
 import io.waystation.drlink.protocol.RemoteNode;
-import io.waystation.spi.site.SiteKeys;
-import io.waystation.spi.site.SiteMessenger;
+import io.waystation.internal.site.SiteKeys;
+import io.waystation.internal.site.SiteMessenger;
 
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;

@@ -1,11 +1,11 @@
 package io.waystation.drlink;
 
+import io.waystation.internal.site.SiteConfiguration;
 import io.waystation.spi.Check;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
-import io.waystation.spi.site.SiteConfiguration;
 
 import org.jspecify.annotations.Nullable;
 

@@ -10,12 +10,12 @@ import io.waystation.drlink.protocol.Operation;
 import io.waystation.drlink.protocol.RemoteSettings;
 import io.waystation.drlink.protocol.RemoteSnapshotLog;
 import io.waystation.drlink.stream.RecordSender;
+import io.waystation.internal.site.LogPoint;
+import io.waystation.internal.site.LogSource;
+import io.waystation.internal.site.SharedSettings;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
-import io.waystation.spi.site.LogPoint;
-import io.waystation.spi.site.LogSource;
-import io.waystation.spi.site.SharedSettings;
 
 import java.nio.ByteBuffer;
 import java.util.List;

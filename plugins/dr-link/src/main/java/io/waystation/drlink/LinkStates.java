@@ -1,14 +1,14 @@
 package io.waystation.drlink;
 
 import io.waystation.drlink.LossEstimates.Estimate;
+import io.waystation.internal.site.DisasterRecovery;
+import io.waystation.internal.site.DisasterRecovery.LinkReport;
+import io.waystation.internal.site.LogPoint;
+import io.waystation.internal.site.MirrorSeed;
+import io.waystation.internal.site.SeedingProgress;
+import io.waystation.internal.site.SiteEpoch;
+import io.waystation.internal.site.SiteRole;
 import io.waystation.spi.GroupName;
-import io.waystation.spi.site.DisasterRecovery;
-import io.waystation.spi.site.DisasterRecovery.LinkReport;
-import io.waystation.spi.site.LogPoint;
-import io.waystation.spi.site.MirrorSeed;
-import io.waystation.spi.site.SeedingProgress;
-import io.waystation.spi.site.SiteEpoch;
-import io.waystation.spi.site.SiteRole;
 import io.waystation.spi.text.Text;
 
 import java.util.Comparator;

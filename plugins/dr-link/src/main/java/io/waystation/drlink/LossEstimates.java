@@ -2,11 +2,11 @@ package io.waystation.drlink;
 
 import io.waystation.drlink.protocol.ModeReport;
 import io.waystation.drlink.protocol.ModeReport.Phase;
+import io.waystation.internal.site.DisasterRecovery;
+import io.waystation.internal.site.SiteConfiguration;
+import io.waystation.internal.site.SiteEpoch;
+import io.waystation.internal.site.SiteStatus;
 import io.waystation.spi.GroupName;
-import io.waystation.spi.site.DisasterRecovery;
-import io.waystation.spi.site.SiteConfiguration;
-import io.waystation.spi.site.SiteEpoch;
-import io.waystation.spi.site.SiteStatus;
 import io.waystation.spi.text.Text;
 
 import org.jspecify.annotations.Nullable;

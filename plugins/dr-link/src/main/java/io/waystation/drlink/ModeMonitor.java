@@ -5,11 +5,11 @@ import io.waystation.drlink.lease.LeaseHolder;
 import io.waystation.drlink.protocol.ModeReport;
 import io.waystation.drlink.protocol.ModeReport.Phase;
 import io.waystation.drlink.sync.ModeController;
+import io.waystation.internal.site.SiteConfiguration;
+import io.waystation.internal.site.SiteEpoch;
+import io.waystation.internal.site.SiteStatus;
 import io.waystation.spi.alarm.ReplicaAlarm;
 import io.waystation.spi.cluster.FeatureLevel;
-import io.waystation.spi.site.SiteConfiguration;
-import io.waystation.spi.site.SiteEpoch;
-import io.waystation.spi.site.SiteStatus;
 import io.waystation.spi.text.Text;
 
 import org.slf4j.Logger;

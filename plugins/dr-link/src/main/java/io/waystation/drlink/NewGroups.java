@@ -1,11 +1,11 @@
 package io.waystation.drlink;
 
+import io.waystation.internal.site.SiteAuthority;
+import io.waystation.internal.site.SiteEpoch;
+import io.waystation.internal.site.SiteRole;
+import io.waystation.internal.site.SiteStatus;
 import io.waystation.spi.Check;
 import io.waystation.spi.WaystationException;
-import io.waystation.spi.site.SiteAuthority;
-import io.waystation.spi.site.SiteEpoch;
-import io.waystation.spi.site.SiteRole;
-import io.waystation.spi.site.SiteStatus;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

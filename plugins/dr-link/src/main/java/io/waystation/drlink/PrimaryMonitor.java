@@ -3,14 +3,14 @@ package io.waystation.drlink;
 import io.waystation.drlink.lease.LeaseHolder;
 import io.waystation.drlink.lease.SiteQuorum;
 import io.waystation.drlink.protocol.ModeReport;
+import io.waystation.internal.site.DisasterRecovery;
+import io.waystation.internal.site.LogPoint;
+import io.waystation.internal.site.LogSource;
+import io.waystation.internal.site.SiteAuthority;
+import io.waystation.internal.site.SiteEpoch;
+import io.waystation.internal.site.SiteRole;
+import io.waystation.internal.site.SiteStatus;
 import io.waystation.spi.alarm.ReplicaAlarm;
-import io.waystation.spi.site.DisasterRecovery;
-import io.waystation.spi.site.LogPoint;
-import io.waystation.spi.site.LogSource;
-import io.waystation.spi.site.SiteAuthority;
-import io.waystation.spi.site.SiteEpoch;
-import io.waystation.spi.site.SiteRole;
-import io.waystation.spi.site.SiteStatus;
 
 import org.jspecify.annotations.Nullable;
 

@@ -3,9 +3,9 @@ package io.waystation.drlink;
 import io.waystation.drlink.protocol.GroupReport;
 import io.waystation.drlink.protocol.NodeReport;
 import io.waystation.drlink.protocol.RemoteNode;
-import io.waystation.spi.site.SiteEpoch;
-import io.waystation.spi.site.SiteRole;
-import io.waystation.spi.site.SiteStatus;
+import io.waystation.internal.site.SiteEpoch;
+import io.waystation.internal.site.SiteRole;
+import io.waystation.internal.site.SiteStatus;
 
 import java.util.Objects;
 

@@ -2,16 +2,16 @@ package io.waystation.drlink;
 
 import io.waystation.drlink.protocol.Bandwidth;
 import io.waystation.drlink.protocol.RemoteNode;
+import io.waystation.internal.site.MirrorSeed;
+import io.waystation.internal.site.SeedingProgress;
+import io.waystation.internal.site.SiteRole;
+import io.waystation.internal.site.SiteStatus;
+import io.waystation.internal.store.SnapshotAssembly;
 import io.waystation.spi.Check;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
 import io.waystation.spi.cluster.FeatureLevel;
-import io.waystation.spi.site.MirrorSeed;
-import io.waystation.spi.site.SeedingProgress;
-import io.waystation.spi.site.SiteRole;
-import io.waystation.spi.site.SiteStatus;
-import io.waystation.spi.store.SnapshotAssembly;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

@@ -1,13 +1,13 @@
 package io.waystation.drlink;
 
 import io.waystation.drlink.protocol.RemoteSettings;
+import io.waystation.internal.site.SharedSettings;
+import io.waystation.internal.site.SiteRole;
+import io.waystation.internal.site.SiteStatus;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
 import io.waystation.spi.alarm.ReplicaAlarm;
-import io.waystation.spi.site.SharedSettings;
-import io.waystation.spi.site.SiteRole;
-import io.waystation.spi.site.SiteStatus;
 
 import java.util.List;
 import java.util.Map;

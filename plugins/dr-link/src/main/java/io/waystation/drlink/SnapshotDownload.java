@@ -4,13 +4,13 @@ import io.waystation.drlink.protocol.Bandwidth;
 import io.waystation.drlink.protocol.RemoteNode;
 import io.waystation.drlink.protocol.RemoteSnapshotLog;
 import io.waystation.drlink.protocol.SnapshotManifest;
+import io.waystation.internal.site.MirrorSeed;
+import io.waystation.internal.site.SeedingProgress;
+import io.waystation.internal.store.SnapshotAssembly;
+import io.waystation.internal.store.SnapshotLog;
 import io.waystation.spi.Check;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
-import io.waystation.spi.site.MirrorSeed;
-import io.waystation.spi.site.SeedingProgress;
-import io.waystation.spi.store.SnapshotAssembly;
-import io.waystation.spi.store.SnapshotLog;
 
 import org.jspecify.annotations.Nullable;
 

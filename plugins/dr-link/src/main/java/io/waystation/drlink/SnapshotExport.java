@@ -1,11 +1,11 @@
 package io.waystation.drlink;
 
 import io.waystation.drlink.protocol.SnapshotManifest;
+import io.waystation.internal.site.MirrorSeed;
+import io.waystation.internal.store.SnapshotLog;
 import io.waystation.spi.Check;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
-import io.waystation.spi.site.MirrorSeed;
-import io.waystation.spi.store.SnapshotLog;
 
 import org.jspecify.annotations.Nullable;
 

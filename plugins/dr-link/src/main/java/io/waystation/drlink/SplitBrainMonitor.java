@@ -1,8 +1,8 @@
 package io.waystation.drlink;
 
+import io.waystation.internal.site.SiteRole;
+import io.waystation.internal.site.SiteStatus;
 import io.waystation.spi.alarm.ReplicaAlarm;
-import io.waystation.spi.site.SiteRole;
-import io.waystation.spi.site.SiteStatus;
 
 /**
  * Raises an alarm on the masters of both sites while both have accepted writes as the primary.

@@ -1,8 +1,8 @@
 package io.waystation.drlink;
 
 import io.waystation.drlink.lease.Ballot;
-import io.waystation.spi.site.SiteRole;
-import io.waystation.spi.site.SiteStatus;
+import io.waystation.internal.site.SiteRole;
+import io.waystation.internal.site.SiteStatus;
 
 import java.util.List;
 

@@ -1,14 +1,14 @@
 package io.waystation.drlink;
 
+import io.waystation.internal.site.DisasterRecovery;
+import io.waystation.internal.site.LogPoint;
+import io.waystation.internal.site.LogSource;
+import io.waystation.internal.site.SiteAuthority;
+import io.waystation.internal.site.SiteRole;
+import io.waystation.internal.site.SiteStatus;
 import io.waystation.spi.Check;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
-import io.waystation.spi.site.DisasterRecovery;
-import io.waystation.spi.site.LogPoint;
-import io.waystation.spi.site.LogSource;
-import io.waystation.spi.site.SiteAuthority;
-import io.waystation.spi.site.SiteRole;
-import io.waystation.spi.site.SiteStatus;
 import io.waystation.spi.text.Text;
 
 import org.slf4j.Logger;

@@ -2,12 +2,12 @@ package io.waystation.drlink;
 
 import io.waystation.drlink.lease.Ballot;
 import io.waystation.drlink.lease.Vote;
+import io.waystation.internal.site.SiteRole;
+import io.waystation.internal.site.SiteStatus;
+import io.waystation.internal.transport.NodeTransport;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
-import io.waystation.spi.site.SiteRole;
-import io.waystation.spi.site.SiteStatus;
 import io.waystation.spi.text.Text;
-import io.waystation.spi.transport.NodeTransport;
 
 import java.util.List;
 import java.util.Optional;

@@ -8,12 +8,12 @@ import io.waystation.drlink.net.LinkClient;
 import io.waystation.drlink.net.LinkKeys;
 import io.waystation.drlink.protocol.NodeReport;
 import io.waystation.drlink.protocol.RemoteNode;
+import io.waystation.internal.site.DisasterRecovery;
+import io.waystation.internal.site.SiteEpoch;
 import io.waystation.spi.Check;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
-import io.waystation.spi.site.DisasterRecovery;
-import io.waystation.spi.site.SiteEpoch;
 import io.waystation.spi.text.Text;
 
 import org.jspecify.annotations.Nullable;

@@ -7,6 +7,9 @@ import io.waystation.bridge.run.HomeMaster;
 import io.waystation.bridge.run.LocalBridges;
 import io.waystation.bridge.run.VendorClients;
 import io.waystation.controller.KeyValues;
+import io.waystation.internal.site.DisasterRecovery;
+import io.waystation.internal.site.SiteConfigurations;
+import io.waystation.internal.topology.ClusterTopology;
 import io.waystation.management.cluster.plugin.rollout.NodePlugins;
 import io.waystation.management.cluster.plugin.rollout.OptionalPlugin;
 import io.waystation.management.cluster.plugin.rollout.SharedJars;
@@ -18,10 +21,7 @@ import io.waystation.management.core.rpc.NodeCalls;
 import io.waystation.management.core.state.KeyValueCache;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.management.PluginMonitor;
-import io.waystation.spi.site.DisasterRecovery;
-import io.waystation.spi.site.SiteConfigurations;
 import io.waystation.spi.text.Text;
-import io.waystation.spi.topology.ClusterTopology;
 
 import java.util.List;
 

@@ -1,6 +1,8 @@
 package io.waystation.migration;
 
 import io.waystation.controller.KeyValues;
+import io.waystation.internal.route.RouteOverlay;
+import io.waystation.internal.topology.ClusterTopology;
 import io.waystation.management.core.connect.Cluster;
 import io.waystation.management.core.feature.Duty;
 import io.waystation.management.core.feature.ManagementFeature;
@@ -15,9 +17,7 @@ import io.waystation.migration.route.MergedRoutes;
 import io.waystation.migration.state.Migration;
 import io.waystation.migration.state.MigrationStore;
 import io.waystation.spi.cluster.ClusterFeatures;
-import io.waystation.spi.route.RouteOverlay;
 import io.waystation.spi.text.Text;
-import io.waystation.spi.topology.ClusterTopology;
 
 import java.time.InstantSource;
 import java.util.List;

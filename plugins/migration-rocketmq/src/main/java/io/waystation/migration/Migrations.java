@@ -1,5 +1,6 @@
 package io.waystation.migration;
 
+import io.waystation.internal.site.SiteConfigurations;
 import io.waystation.management.Action;
 import io.waystation.management.ActionContext;
 import io.waystation.management.Change;
@@ -26,7 +27,6 @@ import io.waystation.migration.state.Migration;
 import io.waystation.migration.state.MigrationStore;
 import io.waystation.migration.state.Side;
 import io.waystation.migration.state.Source;
-import io.waystation.spi.site.SiteConfigurations;
 
 import java.time.InstantSource;
 import java.util.List;

@@ -1,6 +1,8 @@
 package io.waystation.benchmark;
 
 import io.waystation.benchmark.load.SendLoad;
+import io.waystation.internal.store.GroupStore;
+import io.waystation.internal.store.StateChanges;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.Term;
 import io.waystation.spi.WaystationException;
@@ -11,8 +13,6 @@ import io.waystation.spi.log.EntryKind;
 import io.waystation.spi.log.FrameKind;
 import io.waystation.spi.log.LogFrame;
 import io.waystation.spi.log.MessageEntry;
-import io.waystation.spi.store.GroupStore;
-import io.waystation.spi.store.StateChanges;
 import io.waystation.store.lmdb.LmdbGroupStoreProvider;
 import io.waystation.system.server.ServerSettings.Flush;
 

@@ -10,13 +10,13 @@ import io.waystation.client.Message;
 import io.waystation.client.Producer;
 import io.waystation.client.ProducerOptions;
 import io.waystation.client.Waystation;
+import io.waystation.internal.store.GroupStore;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.log.BatchBuilder;
 import io.waystation.spi.log.EntryKind;
 import io.waystation.spi.log.FrameKind;
 import io.waystation.spi.log.LogBounds;
 import io.waystation.spi.log.LogFrame;
-import io.waystation.spi.store.GroupStore;
 import io.waystation.store.lmdb.LmdbGroupStoreProvider;
 
 import org.junit.jupiter.api.Tag;

@@ -1,7 +1,7 @@
 package io.waystation.console;
 
-import io.waystation.spi.tls.Pem;
-import io.waystation.spi.tls.TlsIdentity;
+import io.waystation.internal.tls.Pem;
+import io.waystation.internal.tls.TlsIdentity;
 import io.waystation.system.server.RsyslogServer;
 
 import org.junit.jupiter.api.Tag;

@@ -1,7 +1,7 @@
 package io.waystation.simulation;
 
+import io.waystation.internal.store.GroupStore;
 import io.waystation.spi.replication.ReplicationStrategy;
-import io.waystation.spi.store.GroupStore;
 
 /**
  * Injects deliberate bugs into a simulation run, so that tests can verify that the invariant checks

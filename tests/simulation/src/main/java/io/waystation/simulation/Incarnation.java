@@ -14,6 +14,7 @@ import io.waystation.broker.group.pending.TransactionCheck;
 import io.waystation.broker.group.pop.PopExpired;
 import io.waystation.broker.group.pop.PopListener;
 import io.waystation.broker.group.retention.RetentionListener;
+import io.waystation.internal.store.GroupStore;
 import io.waystation.simulation.Violation.Rule;
 import io.waystation.simulation.env.SimulatedEnvironment;
 import io.waystation.spi.GroupName;
@@ -23,7 +24,6 @@ import io.waystation.spi.WaystationException;
 import io.waystation.spi.env.SerialExecutor;
 import io.waystation.spi.replication.ReplicaPorts;
 import io.waystation.spi.replication.ReplicationStrategy;
-import io.waystation.spi.store.GroupStore;
 
 import java.nio.ByteBuffer;
 import java.util.Collection;

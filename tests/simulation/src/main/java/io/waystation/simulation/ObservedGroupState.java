@@ -1,9 +1,9 @@
 package io.waystation.simulation;
 
 import io.waystation.broker.group.state.GroupView;
+import io.waystation.internal.store.GroupStore;
+import io.waystation.internal.store.QueueIndex;
 import io.waystation.simulation.Violation.Rule;
-import io.waystation.spi.store.GroupStore;
-import io.waystation.spi.store.QueueIndex;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

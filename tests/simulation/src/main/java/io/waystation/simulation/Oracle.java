@@ -1,5 +1,7 @@
 package io.waystation.simulation;
 
+import io.waystation.internal.store.GroupStore;
+import io.waystation.internal.store.QueueIndex;
 import io.waystation.simulation.Violation.Rule;
 import io.waystation.simulation.replication.CommittedLog;
 import io.waystation.spi.log.BatchRecord;
@@ -7,8 +9,6 @@ import io.waystation.spi.log.EntryKind;
 import io.waystation.spi.log.FrameKind;
 import io.waystation.spi.log.LogFrame;
 import io.waystation.spi.log.MessageEntry;
-import io.waystation.spi.store.GroupStore;
-import io.waystation.spi.store.QueueIndex;
 import io.waystation.wire.message.StoredMessage;
 
 import org.jspecify.annotations.Nullable;

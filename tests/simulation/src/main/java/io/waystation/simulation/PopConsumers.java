@@ -9,9 +9,9 @@ import io.waystation.broker.group.format.RequestMode;
 import io.waystation.broker.group.pop.PopCommand;
 import io.waystation.broker.group.pop.PopExpired;
 import io.waystation.broker.group.produce.SendCommand;
+import io.waystation.internal.store.QueueIndex;
 import io.waystation.simulation.PopProbe.Popped;
 import io.waystation.simulation.env.EventLoop;
-import io.waystation.spi.store.QueueIndex;
 import io.waystation.wire.message.StoredMessage;
 
 import java.nio.ByteBuffer;

@@ -3,9 +3,9 @@ package io.waystation.simulation;
 import io.waystation.broker.group.format.PopReceipt;
 import io.waystation.broker.group.format.TopicSettings;
 import io.waystation.broker.group.state.GroupView;
+import io.waystation.internal.store.GroupStore;
 import io.waystation.simulation.Violation.Rule;
 import io.waystation.spi.env.NodeClock;
-import io.waystation.spi.store.GroupStore;
 
 import org.jspecify.annotations.Nullable;
 

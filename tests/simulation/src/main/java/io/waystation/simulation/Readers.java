@@ -2,8 +2,8 @@ package io.waystation.simulation;
 
 import io.waystation.broker.group.format.TopicSettings;
 import io.waystation.broker.group.state.GroupView;
+import io.waystation.internal.store.QueueIndex;
 import io.waystation.simulation.Violation.Rule;
-import io.waystation.spi.store.QueueIndex;
 
 import java.util.ArrayList;
 import java.util.List;

@@ -1,5 +1,6 @@
 package io.waystation.simulation;
 
+import io.waystation.internal.store.GroupStore;
 import io.waystation.simulation.env.EventLoop;
 import io.waystation.simulation.env.SimulatedClock;
 import io.waystation.simulation.env.SimulatedEnvironment;
@@ -13,7 +14,6 @@ import io.waystation.spi.log.LogFrame;
 import io.waystation.spi.replication.Replica;
 import io.waystation.spi.replication.ReplicaContext;
 import io.waystation.spi.replication.ReplicationStrategy;
-import io.waystation.spi.store.GroupStore;
 
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

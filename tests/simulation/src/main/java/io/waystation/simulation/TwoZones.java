@@ -3,8 +3,8 @@ package io.waystation.simulation;
 import io.waystation.controller.Configuration;
 import io.waystation.controller.ReplaceConfiguration;
 import io.waystation.controller.Revision;
+import io.waystation.internal.replication.ZonePolicy;
 import io.waystation.spi.NodeId;
-import io.waystation.spi.replication.ZonePolicy;
 
 import java.util.Map;
 import java.util.TreeMap;

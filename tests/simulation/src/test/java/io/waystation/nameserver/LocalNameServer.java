@@ -1,13 +1,13 @@
 package io.waystation.nameserver;
 
+import io.waystation.internal.access.AccessRules;
+import io.waystation.internal.access.ClientAccess;
+import io.waystation.internal.route.ClientZones;
+import io.waystation.internal.route.RouteOverlay;
+import io.waystation.internal.route.RouteRegistry;
+import io.waystation.internal.route.ZoneNetworks;
+import io.waystation.internal.tls.NodeTls;
 import io.waystation.spi.GroupName;
-import io.waystation.spi.access.AccessRules;
-import io.waystation.spi.access.ClientAccess;
-import io.waystation.spi.route.ClientZones;
-import io.waystation.spi.route.RouteOverlay;
-import io.waystation.spi.route.RouteRegistry;
-import io.waystation.spi.route.ZoneNetworks;
-import io.waystation.spi.tls.NodeTls;
 import io.waystation.wire.net.IoThreads;
 
 import java.net.InetAddress;

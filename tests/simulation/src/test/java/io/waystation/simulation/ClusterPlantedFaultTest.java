@@ -13,6 +13,7 @@ import io.waystation.controller.lease.MasterLease;
 import io.waystation.controller.lease.MasterLease.Moment;
 import io.waystation.controller.protocol.Message.HeartbeatResponse;
 import io.waystation.controller.protocol.Message.ReplicaResponse;
+import io.waystation.internal.replication.ZonePolicy;
 import io.waystation.replication.masterslave.AsyncStrategy;
 import io.waystation.replication.masterslave.SyncStrategy;
 import io.waystation.simulation.ClusterSimulation.OperatorActions;
@@ -29,7 +30,6 @@ import io.waystation.spi.replication.GroupOptions;
 import io.waystation.spi.replication.Replica;
 import io.waystation.spi.replication.ReplicaContext;
 import io.waystation.spi.replication.ReplicationStrategy;
-import io.waystation.spi.replication.ZonePolicy;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

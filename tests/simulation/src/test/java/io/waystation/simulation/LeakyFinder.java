@@ -1,8 +1,8 @@
 package io.waystation.simulation;
 
+import io.waystation.internal.store.MessageFinder;
+import io.waystation.internal.store.MessageSink;
 import io.waystation.spi.log.EntryKind;
-import io.waystation.spi.store.MessageFinder;
-import io.waystation.spi.store.MessageSink;
 
 import java.nio.ByteBuffer;
 import java.util.function.Consumer;

@@ -1,13 +1,13 @@
 package io.waystation.simulation;
 
+import io.waystation.internal.store.GroupStore;
+import io.waystation.internal.store.MessageSink;
+import io.waystation.internal.store.QueueIndex;
 import io.waystation.spi.log.BatchRecord;
 import io.waystation.spi.log.EntryKind;
 import io.waystation.spi.log.FrameKind;
 import io.waystation.spi.log.LogFrame;
 import io.waystation.spi.log.MessageEntry;
-import io.waystation.spi.store.GroupStore;
-import io.waystation.spi.store.MessageSink;
-import io.waystation.spi.store.QueueIndex;
 
 import org.jspecify.annotations.Nullable;
 

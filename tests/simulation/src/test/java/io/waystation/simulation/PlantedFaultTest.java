@@ -2,6 +2,11 @@ package io.waystation.simulation;
 
 import static org.junit.jupiter.api.Assertions.fail;
 
+import io.waystation.internal.store.GroupStore;
+import io.waystation.internal.store.MessageFinder;
+import io.waystation.internal.store.QueueIndex;
+import io.waystation.internal.store.StateChanges;
+import io.waystation.internal.store.StateTable;
 import io.waystation.simulation.Violation.Rule;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.Term;
@@ -12,11 +17,6 @@ import io.waystation.spi.replication.Replica;
 import io.waystation.spi.replication.ReplicaContext;
 import io.waystation.spi.replication.ReplicaListener;
 import io.waystation.spi.replication.ReplicationStrategy;
-import io.waystation.spi.store.GroupStore;
-import io.waystation.spi.store.MessageFinder;
-import io.waystation.spi.store.QueueIndex;
-import io.waystation.spi.store.StateChanges;
-import io.waystation.spi.store.StateTable;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;

@@ -4,9 +4,9 @@ import io.waystation.broker.group.command.Refusal;
 import io.waystation.broker.group.command.Reply;
 import io.waystation.broker.group.format.PopReceipt;
 import io.waystation.broker.group.pop.PopExpired;
+import io.waystation.internal.store.GroupStore;
+import io.waystation.internal.store.StateTable;
 import io.waystation.simulation.Violation.Rule;
-import io.waystation.spi.store.GroupStore;
-import io.waystation.spi.store.StateTable;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;

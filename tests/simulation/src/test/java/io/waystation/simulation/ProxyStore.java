@@ -1,17 +1,17 @@
 package io.waystation.simulation;
 
+import io.waystation.internal.store.BackupOrigin;
+import io.waystation.internal.store.BackupProgress;
+import io.waystation.internal.store.BackupSummary;
+import io.waystation.internal.store.GroupStore;
+import io.waystation.internal.store.MessageFinder;
+import io.waystation.internal.store.QueueIndex;
+import io.waystation.internal.store.ReclaimStatus;
+import io.waystation.internal.store.StateChanges;
+import io.waystation.internal.store.StateTable;
+import io.waystation.internal.store.StoreStatus;
 import io.waystation.spi.log.BatchRecord;
 import io.waystation.spi.log.MessageLog;
-import io.waystation.spi.store.BackupOrigin;
-import io.waystation.spi.store.BackupProgress;
-import io.waystation.spi.store.BackupSummary;
-import io.waystation.spi.store.GroupStore;
-import io.waystation.spi.store.MessageFinder;
-import io.waystation.spi.store.QueueIndex;
-import io.waystation.spi.store.ReclaimStatus;
-import io.waystation.spi.store.StateChanges;
-import io.waystation.spi.store.StateTable;
-import io.waystation.spi.store.StoreStatus;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,7 +1,7 @@
 package io.waystation.webapp.proxy;
 
+import io.waystation.internal.alarm.NodeAlarmSource;
 import io.waystation.management.core.proxy.TrustedProxies;
-import io.waystation.spi.alarm.NodeAlarmSource;
 import io.waystation.spi.alarm.ReplicaAlarm;
 
 import org.eclipse.jetty.http.HttpFields;

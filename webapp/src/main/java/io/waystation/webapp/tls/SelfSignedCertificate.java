@@ -1,10 +1,10 @@
 package io.waystation.webapp.tls;
 
-import io.waystation.spi.file.DurableFiles;
-import io.waystation.spi.tls.CertificateIssuer;
-import io.waystation.spi.tls.Pem;
-import io.waystation.spi.tls.TlsFiles;
-import io.waystation.spi.tls.TlsIdentity;
+import io.waystation.internal.file.DurableFiles;
+import io.waystation.internal.tls.CertificateIssuer;
+import io.waystation.internal.tls.Pem;
+import io.waystation.internal.tls.TlsFiles;
+import io.waystation.internal.tls.TlsIdentity;
 
 import java.io.IOException;
 import java.nio.file.Files;

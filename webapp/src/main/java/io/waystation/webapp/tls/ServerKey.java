@@ -1,10 +1,10 @@
 package io.waystation.webapp.tls;
 
-import io.waystation.spi.tls.CertificateInfo;
-import io.waystation.spi.tls.NodeTls;
-import io.waystation.spi.tls.TlsContexts;
-import io.waystation.spi.tls.TlsFiles;
-import io.waystation.spi.tls.TlsIdentity;
+import io.waystation.internal.tls.CertificateInfo;
+import io.waystation.internal.tls.NodeTls;
+import io.waystation.internal.tls.TlsContexts;
+import io.waystation.internal.tls.TlsFiles;
+import io.waystation.internal.tls.TlsIdentity;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.waystation.internal.tls.NodeTls;
+import io.waystation.internal.tls.TlsIdentity;
 import io.waystation.spi.WaystationException;
-import io.waystation.spi.tls.NodeTls;
-import io.waystation.spi.tls.TlsIdentity;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

@@ -5,10 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.waystation.internal.settings.catalog.SettingsCatalog;
 import io.waystation.management.ClientErrors;
 import io.waystation.management.Rejection;
 import io.waystation.management.lifecycle.resilience.Finding;
-import io.waystation.spi.settings.catalog.SettingsCatalog;
 import io.waystation.spi.text.Text;
 import io.waystation.wire.jms.PolicyRules;
 

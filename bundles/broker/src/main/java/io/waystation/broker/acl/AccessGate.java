@@ -2,9 +2,9 @@ package io.waystation.broker.acl;
 
 import io.waystation.broker.group.format.Names;
 import io.waystation.broker.limits.ClientCompatibility;
-import io.waystation.spi.access.AccessRules;
-import io.waystation.spi.access.ClientAccess;
-import io.waystation.spi.access.ClientRights;
+import io.waystation.internal.access.AccessRules;
+import io.waystation.internal.access.ClientAccess;
+import io.waystation.internal.access.ClientRights;
 import io.waystation.spi.text.Text;
 import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.RequestCode;

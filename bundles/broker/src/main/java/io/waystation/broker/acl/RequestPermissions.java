@@ -1,8 +1,8 @@
 package io.waystation.broker.acl;
 
 import io.waystation.broker.group.format.Names;
-import io.waystation.spi.access.ClientRights;
-import io.waystation.spi.access.Permission;
+import io.waystation.internal.access.ClientRights;
+import io.waystation.internal.access.Permission;
 import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.RequestCode;
 import io.waystation.wire.WaystationRequestCode;

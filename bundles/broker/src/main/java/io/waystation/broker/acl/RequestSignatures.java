@@ -1,7 +1,7 @@
 package io.waystation.broker.acl;
 
-import io.waystation.spi.access.ClientAccess;
-import io.waystation.spi.access.ClientRights;
+import io.waystation.internal.access.ClientAccess;
+import io.waystation.internal.access.ClientRights;
 import io.waystation.wire.Credentials;
 import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.SofaMqSignature;

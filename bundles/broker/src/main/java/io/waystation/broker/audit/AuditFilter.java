@@ -1,8 +1,8 @@
 package io.waystation.broker.audit;
 
 import io.waystation.broker.acl.RequestSignatures;
-import io.waystation.spi.access.ClientAccess;
-import io.waystation.spi.access.ClientChange;
+import io.waystation.internal.access.ClientAccess;
+import io.waystation.internal.access.ClientChange;
 import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.RequestCode;
 import io.waystation.wire.ResponseCode;

@@ -1,6 +1,6 @@
 package io.waystation.broker.audit;
 
-import io.waystation.spi.access.ClientChange;
+import io.waystation.internal.access.ClientChange;
 
 import java.util.LinkedHashSet;
 

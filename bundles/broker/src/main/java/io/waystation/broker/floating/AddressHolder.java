@@ -1,8 +1,8 @@
 package io.waystation.broker.floating;
 
+import io.waystation.internal.route.FloatingAddress;
 import io.waystation.spi.alarm.ReplicaAlarm;
 import io.waystation.spi.alarm.ReplicaAlarms;
-import io.waystation.spi.route.FloatingAddress;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

@@ -2,13 +2,13 @@ package io.waystation.broker.floating;
 
 import io.waystation.broker.floating.BalancerProbe.Result;
 import io.waystation.broker.floating.BalancerProbe.Verdict;
+import io.waystation.internal.route.BrokerRoute;
+import io.waystation.internal.route.PublishedAddress;
+import io.waystation.internal.route.RouteRegistry;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.alarm.ReplicaAlarm;
 import io.waystation.spi.alarm.ReplicaAlarms;
-import io.waystation.spi.route.BrokerRoute;
-import io.waystation.spi.route.PublishedAddress;
-import io.waystation.spi.route.RouteRegistry;
 
 import org.jspecify.annotations.Nullable;
 

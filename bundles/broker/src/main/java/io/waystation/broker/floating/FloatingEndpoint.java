@@ -3,10 +3,10 @@ package io.waystation.broker.floating;
 import io.waystation.broker.group.alarm.GroupAlarms;
 import io.waystation.broker.group.lifecycle.MasterClaim;
 import io.waystation.broker.group.lifecycle.ReplicaView;
+import io.waystation.internal.route.FloatingAddress;
+import io.waystation.internal.route.PublishedAddress;
 import io.waystation.spi.env.NodeClock;
 import io.waystation.spi.env.SerialExecutor;
-import io.waystation.spi.route.FloatingAddress;
-import io.waystation.spi.route.PublishedAddress;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,6 @@
 package io.waystation.broker.floating;
 
-import io.waystation.spi.route.FloatingAddress;
+import io.waystation.internal.route.FloatingAddress;
 
 import java.io.IOException;
 import java.net.Inet4Address;

@@ -60,11 +60,11 @@ import io.waystation.broker.group.storage.TopicMeter;
 import io.waystation.broker.group.undelete.DeletionHold;
 import io.waystation.broker.group.undelete.UndeleteCommands;
 import io.waystation.broker.group.undelete.UndeleteService;
+import io.waystation.internal.store.GroupStore;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.env.NodeClock;
 import io.waystation.spi.env.NodeEnvironment;
 import io.waystation.spi.env.SerialExecutor;
-import io.waystation.spi.store.GroupStore;
 
 import java.util.EnumSet;
 import java.util.function.BooleanSupplier;

@@ -11,13 +11,13 @@ import io.waystation.broker.group.site.SiteGate;
 import io.waystation.broker.group.state.Applier;
 import io.waystation.broker.group.state.GroupState;
 import io.waystation.broker.group.state.Overlay;
+import io.waystation.internal.store.GroupStore;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.Term;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.log.BatchRecord;
 import io.waystation.spi.replication.Replica;
 import io.waystation.spi.replication.ReplicationStrategy;
-import io.waystation.spi.store.GroupStore;
 
 import java.util.function.Consumer;
 import java.util.function.Supplier;

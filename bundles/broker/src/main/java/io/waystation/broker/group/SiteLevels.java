@@ -3,9 +3,9 @@ package io.waystation.broker.group;
 import io.waystation.broker.group.format.StateKeys;
 import io.waystation.broker.group.site.SiteGate;
 import io.waystation.broker.group.state.GroupState;
+import io.waystation.internal.store.GroupStore;
 import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.spi.env.NodeEnvironment;
-import io.waystation.spi.store.GroupStore;
 
 /**
  * Tells whether this site and its peer can both read the entries of a feature level. While the peer

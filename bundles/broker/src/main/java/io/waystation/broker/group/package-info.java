@@ -3,7 +3,7 @@
  * io.waystation.broker.group.GroupEngine} per broker group. Every state change is an entry in the
  * group's replicated log. The engine gets threads, clocks and randomness from {@link
  * io.waystation.spi.env.NodeEnvironment} and storage from {@link
- * io.waystation.spi.store.GroupStore}, so a simulator can run a whole group in one thread.
+ * io.waystation.internal.store.GroupStore}, so a simulator can run a whole group in one thread.
  *
  * <h2>Protocol</h2>
  *

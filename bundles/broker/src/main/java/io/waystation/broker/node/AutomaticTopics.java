@@ -5,8 +5,8 @@ import io.waystation.broker.group.command.Reply;
 import io.waystation.broker.group.format.TopicSettings;
 import io.waystation.broker.group.metadata.TopicCommands;
 import io.waystation.broker.remoting.BrokerContext;
+import io.waystation.internal.route.TopicRoute;
 import io.waystation.spi.env.SerialExecutor;
-import io.waystation.spi.route.TopicRoute;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

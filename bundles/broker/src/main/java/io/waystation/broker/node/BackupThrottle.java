@@ -1,6 +1,6 @@
 package io.waystation.broker.node;
 
-import io.waystation.spi.store.BackupProgress;
+import io.waystation.internal.store.BackupProgress;
 
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;

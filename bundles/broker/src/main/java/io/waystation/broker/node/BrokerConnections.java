@@ -1,11 +1,11 @@
 package io.waystation.broker.node;
 
 import io.waystation.broker.remoting.session.ClientProfile;
-import io.waystation.spi.access.OpenConnection;
-import io.waystation.spi.access.OpenConnections;
-import io.waystation.spi.certificate.CertificateCheck;
-import io.waystation.spi.certificate.PresentedCertificate;
-import io.waystation.spi.route.ClientZones;
+import io.waystation.internal.access.OpenConnection;
+import io.waystation.internal.access.OpenConnections;
+import io.waystation.internal.certificate.CertificateCheck;
+import io.waystation.internal.certificate.PresentedCertificate;
+import io.waystation.internal.route.ClientZones;
 import io.waystation.wire.net.AcceptedConnection;
 import io.waystation.wire.net.ConnectionMeter;
 

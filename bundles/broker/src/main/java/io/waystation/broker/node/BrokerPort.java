@@ -2,10 +2,10 @@ package io.waystation.broker.node;
 
 import io.waystation.broker.remoting.BrokerOptions;
 import io.waystation.broker.remoting.GroupTopology;
+import io.waystation.internal.alarm.SharedLimit;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
 import io.waystation.spi.alarm.ReplicaAlarms;
-import io.waystation.spi.alarm.SharedLimit;
 import io.waystation.wire.message.HostAddress;
 import io.waystation.wire.net.AcceptedConnection;
 import io.waystation.wire.net.IoThreads;

@@ -31,11 +31,11 @@ import io.waystation.broker.remoting.session.ZoneRule;
 import io.waystation.broker.stats.Traffic;
 import io.waystation.broker.stats.ZoneTraffic;
 import io.waystation.broker.timer.OnDemandTimer;
+import io.waystation.internal.route.FloatingAddress;
+import io.waystation.internal.route.PublishedAddress;
 import io.waystation.spi.alarm.ReplicaAlarms;
 import io.waystation.spi.env.NodeClock;
 import io.waystation.spi.env.SerialExecutor;
-import io.waystation.spi.route.FloatingAddress;
-import io.waystation.spi.route.PublishedAddress;
 import io.waystation.wire.message.HostAddress;
 import io.waystation.wire.net.RequestHandler;
 

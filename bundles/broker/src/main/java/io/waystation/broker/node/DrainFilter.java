@@ -6,7 +6,7 @@ import io.waystation.broker.group.jms.JmsLog;
 import io.waystation.broker.jms.store.Table;
 import io.waystation.broker.remoting.BrokerContext;
 import io.waystation.broker.remoting.Refusals;
-import io.waystation.spi.store.StateTable;
+import io.waystation.internal.store.StateTable;
 import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.RequestCode;
 import io.waystation.wire.ResponseCode;

@@ -1,15 +1,15 @@
 package io.waystation.broker.node;
 
 import io.waystation.broker.remoting.GroupTopology;
+import io.waystation.internal.topology.ClusterTopology;
+import io.waystation.internal.topology.GroupDefinition;
+import io.waystation.internal.topology.NodeInfo;
+import io.waystation.internal.topology.Topology;
 import io.waystation.spi.Check;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.cluster.ClusterFeatures;
 import io.waystation.spi.cluster.FeatureLevel;
-import io.waystation.spi.topology.ClusterTopology;
-import io.waystation.spi.topology.GroupDefinition;
-import io.waystation.spi.topology.NodeInfo;
-import io.waystation.spi.topology.Topology;
 
 import java.net.InetSocketAddress;
 import java.util.LinkedHashMap;

@@ -1,13 +1,13 @@
 package io.waystation.broker.node;
 
+import io.waystation.internal.store.BackupProgress;
+import io.waystation.internal.store.BackupSink;
+import io.waystation.internal.store.BackupSummary;
+import io.waystation.internal.store.GroupBackups;
 import io.waystation.spi.Check;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
-import io.waystation.spi.store.BackupProgress;
-import io.waystation.spi.store.BackupSink;
-import io.waystation.spi.store.BackupSummary;
-import io.waystation.spi.store.GroupBackups;
 import io.waystation.spi.text.Text;
 
 import org.jspecify.annotations.Nullable;

@@ -5,15 +5,15 @@ import io.waystation.broker.remoting.BrokerOptions;
 import io.waystation.broker.replica.PlacementStore;
 import io.waystation.broker.replica.RestoredStore;
 import io.waystation.broker.site.HostedSite;
+import io.waystation.internal.site.SiteGroup;
+import io.waystation.internal.store.StoreDamage;
+import io.waystation.internal.store.StoreDamagedException;
 import io.waystation.spi.Term;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
 import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.spi.env.SerialExecutor;
 import io.waystation.spi.replication.ReplicationStrategy;
-import io.waystation.spi.site.SiteGroup;
-import io.waystation.spi.store.StoreDamage;
-import io.waystation.spi.store.StoreDamagedException;
 import io.waystation.wire.net.AcceptedConnection;
 
 import org.jspecify.annotations.Nullable;

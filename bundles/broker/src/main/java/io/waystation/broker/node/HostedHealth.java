@@ -3,13 +3,13 @@ package io.waystation.broker.node;
 import io.waystation.broker.group.GroupEngine;
 import io.waystation.broker.group.site.SiteFence;
 import io.waystation.broker.group.site.SiteSetup;
+import io.waystation.internal.alarm.NodeAlarmSource;
+import io.waystation.internal.health.DiskActivity;
+import io.waystation.internal.health.DiskUser;
+import io.waystation.internal.health.WatchedReplica;
 import io.waystation.spi.NodeId;
-import io.waystation.spi.alarm.NodeAlarmSource;
 import io.waystation.spi.alarm.ReplicaAlarm;
 import io.waystation.spi.env.SerialExecutor;
-import io.waystation.spi.health.DiskActivity;
-import io.waystation.spi.health.DiskUser;
-import io.waystation.spi.health.WatchedReplica;
 
 import java.util.ArrayList;
 import java.util.Collection;

@@ -2,8 +2,8 @@ package io.waystation.broker.node;
 
 import io.waystation.broker.group.GroupEngine;
 import io.waystation.broker.group.site.SiteFence;
+import io.waystation.internal.health.LocalReplicas;
 import io.waystation.spi.GroupName;
-import io.waystation.spi.health.LocalReplicas;
 
 import java.util.Collection;
 import java.util.List;

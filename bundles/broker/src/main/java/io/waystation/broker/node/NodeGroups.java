@@ -4,13 +4,13 @@ import io.waystation.broker.remoting.BrokerOptions;
 import io.waystation.broker.replica.PlacementStore;
 import io.waystation.broker.replica.RetainedStore.Cause;
 import io.waystation.broker.replica.RetainedStores;
+import io.waystation.internal.mastership.Placement;
+import io.waystation.internal.settings.data.DataSettings;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.env.SerialExecutor;
-import io.waystation.spi.mastership.Placement;
 import io.waystation.spi.replication.ReplicationStrategy;
-import io.waystation.spi.settings.data.DataSettings;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

@@ -6,15 +6,15 @@ import io.waystation.broker.group.readers.AnnouncedReaders;
 import io.waystation.broker.group.readers.Peers;
 import io.waystation.broker.group.readers.ReaderSync;
 import io.waystation.broker.group.readers.TopicReader;
+import io.waystation.internal.transport.ChannelListener;
+import io.waystation.internal.transport.NodeChannel;
+import io.waystation.internal.transport.NodeTransport;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.spi.env.NodeClock;
 import io.waystation.spi.env.SerialExecutor;
-import io.waystation.spi.transport.ChannelListener;
-import io.waystation.spi.transport.NodeChannel;
-import io.waystation.spi.transport.NodeTransport;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

@@ -6,13 +6,13 @@ import io.waystation.broker.remoting.BrokerOptions;
 import io.waystation.broker.replica.scrub.ScrubTarget;
 import io.waystation.broker.replica.verify.CatchUpResult;
 import io.waystation.broker.replica.verify.ReplicaVerifier;
+import io.waystation.internal.store.BackupOrigin;
+import io.waystation.internal.store.BackupProgress;
+import io.waystation.internal.store.BackupSink;
+import io.waystation.internal.store.BackupSummary;
+import io.waystation.internal.store.GroupStore;
 import io.waystation.spi.Check;
 import io.waystation.spi.env.NodeClock;
-import io.waystation.spi.store.BackupOrigin;
-import io.waystation.spi.store.BackupProgress;
-import io.waystation.spi.store.BackupSink;
-import io.waystation.spi.store.BackupSummary;
-import io.waystation.spi.store.GroupStore;
 
 import org.jspecify.annotations.Nullable;
 

@@ -17,18 +17,18 @@ import io.waystation.broker.replica.ReplicaDisks;
 import io.waystation.broker.replica.StoreCopies;
 import io.waystation.broker.replica.verify.ReplicaVerifier;
 import io.waystation.broker.replica.verify.VerifiedReplica;
+import io.waystation.internal.mastership.MastershipProvider;
+import io.waystation.internal.store.GroupStore;
+import io.waystation.internal.transport.ChannelListener;
+import io.waystation.internal.transport.NodeChannel;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.Term;
 import io.waystation.spi.log.LogFrame;
 import io.waystation.spi.log.MessageLog;
 import io.waystation.spi.mastership.LogEnd;
 import io.waystation.spi.mastership.Mastership;
-import io.waystation.spi.mastership.MastershipProvider;
 import io.waystation.spi.replication.Quarantine;
 import io.waystation.spi.replication.ReplicaPorts;
-import io.waystation.spi.store.GroupStore;
-import io.waystation.spi.transport.ChannelListener;
-import io.waystation.spi.transport.NodeChannel;
 
 import org.jspecify.annotations.Nullable;
 

@@ -9,11 +9,11 @@ import io.waystation.broker.group.format.TopicSettings;
 import io.waystation.broker.group.lifecycle.GroupStatus;
 import io.waystation.broker.remoting.BrokerOptions;
 import io.waystation.broker.remoting.GroupDurability;
+import io.waystation.internal.route.BrokerRoute;
+import io.waystation.internal.route.RouteRegistry;
+import io.waystation.internal.route.TopicRoute;
 import io.waystation.spi.Term;
 import io.waystation.spi.env.SerialExecutor;
-import io.waystation.spi.route.BrokerRoute;
-import io.waystation.spi.route.RouteRegistry;
-import io.waystation.spi.route.TopicRoute;
 import io.waystation.wire.health.HealthCheck;
 
 import java.util.ArrayList;

@@ -2,9 +2,9 @@ package io.waystation.broker.node;
 
 import io.waystation.broker.group.site.SiteFence;
 import io.waystation.broker.group.site.SiteSetup;
+import io.waystation.internal.site.SiteConfiguration;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
-import io.waystation.spi.site.SiteConfiguration;
 
 import java.util.Collection;
 import java.util.concurrent.CompletableFuture;

@@ -3,10 +3,10 @@ package io.waystation.broker.node;
 import io.waystation.broker.group.lifecycle.ReplicaView;
 import io.waystation.broker.remoting.BrokerOptions;
 import io.waystation.broker.remoting.session.ClientProfile;
+import io.waystation.internal.route.BrokerRoute;
+import io.waystation.internal.route.RouteRegistry;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.env.NodeClock;
-import io.waystation.spi.route.BrokerRoute;
-import io.waystation.spi.route.RouteRegistry;
 
 import java.util.concurrent.TimeUnit;
 

@@ -6,12 +6,12 @@ import io.waystation.broker.replica.RetainedStore.Cause;
 import io.waystation.broker.replica.RetainedStores;
 import io.waystation.broker.replica.StoreCopies;
 import io.waystation.broker.replica.verify.MasterProbe;
+import io.waystation.internal.store.StoreDamagedException;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
 import io.waystation.spi.alarm.ReplicaAlarms;
 import io.waystation.spi.env.SerialExecutor;
-import io.waystation.spi.store.StoreDamagedException;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

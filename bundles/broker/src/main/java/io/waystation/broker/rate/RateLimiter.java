@@ -1,7 +1,7 @@
 package io.waystation.broker.rate;
 
+import io.waystation.internal.status.RateLimitCounts;
 import io.waystation.spi.env.NodeClock;
-import io.waystation.spi.status.RateLimitCounts;
 
 import java.util.EnumMap;
 import java.util.Map;

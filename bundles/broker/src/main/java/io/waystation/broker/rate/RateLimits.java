@@ -2,9 +2,9 @@ package io.waystation.broker.rate;
 
 import io.waystation.broker.acl.RequestSignatures;
 import io.waystation.broker.group.format.Names;
-import io.waystation.spi.access.ClientAccess;
-import io.waystation.spi.access.RateLimit;
-import io.waystation.spi.access.RateLimit.Kind;
+import io.waystation.internal.access.ClientAccess;
+import io.waystation.internal.access.RateLimit;
+import io.waystation.internal.access.RateLimit.Kind;
 import io.waystation.spi.env.NodeClock;
 import io.waystation.spi.env.SerialExecutor;
 import io.waystation.wire.RemotingCommand;

@@ -2,10 +2,10 @@ package io.waystation.broker.remoting;
 
 import io.waystation.broker.group.format.Names;
 import io.waystation.broker.group.lifecycle.ReplicaView;
+import io.waystation.internal.route.RouteRegistry;
+import io.waystation.internal.route.TopicRoute;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.replication.GroupOptions;
-import io.waystation.spi.route.RouteRegistry;
-import io.waystation.spi.route.TopicRoute;
 
 import java.util.List;
 import java.util.Set;

@@ -3,7 +3,7 @@ package io.waystation.broker.remoting;
 import io.waystation.broker.group.format.KeyHash;
 import io.waystation.broker.group.format.MessageDraft;
 import io.waystation.broker.limits.PropertyLimit;
-import io.waystation.spi.store.QueueIndex;
+import io.waystation.internal.store.QueueIndex;
 import io.waystation.wire.message.MessageProperties;
 import io.waystation.wire.message.PropertiesWriter;
 import io.waystation.wire.message.PropertyName;

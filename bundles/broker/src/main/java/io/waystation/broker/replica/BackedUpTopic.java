@@ -4,12 +4,12 @@ import io.waystation.broker.group.format.EntryCodec;
 import io.waystation.broker.group.format.ReclaimEntry;
 import io.waystation.broker.group.format.StateKeys;
 import io.waystation.broker.group.format.TopicSettings;
+import io.waystation.internal.store.BackupRecords;
+import io.waystation.internal.store.BackupTopics;
+import io.waystation.internal.store.StateTable;
 import io.waystation.spi.log.BatchRecord;
 import io.waystation.spi.log.EntryKind;
 import io.waystation.spi.log.MessageEntry;
-import io.waystation.spi.store.BackupRecords;
-import io.waystation.spi.store.BackupTopics;
-import io.waystation.spi.store.StateTable;
 
 import org.jspecify.annotations.Nullable;
 

@@ -9,11 +9,11 @@ import io.waystation.broker.replica.CopyMessage.LogResponse;
 import io.waystation.broker.replica.CopyMessage.Refusal;
 import io.waystation.broker.replica.CopyMessage.SnapshotRequest;
 import io.waystation.broker.replica.CopyMessage.StoreFile;
+import io.waystation.internal.store.SnapshotLog;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.env.NodeClock;
 import io.waystation.spi.replication.ReplicaTransport;
-import io.waystation.spi.store.SnapshotLog;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

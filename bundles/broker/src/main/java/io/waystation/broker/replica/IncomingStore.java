@@ -2,11 +2,11 @@ package io.waystation.broker.replica;
 
 import io.waystation.broker.replica.CopyMessage.StoreFile;
 import io.waystation.broker.replica.RetainedStore.Cause;
+import io.waystation.internal.file.DurableFiles;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
 import io.waystation.spi.alarm.ReplicaAlarms;
-import io.waystation.spi.file.DurableFiles;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;

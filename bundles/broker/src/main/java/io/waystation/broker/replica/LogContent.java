@@ -6,14 +6,14 @@ import io.waystation.broker.group.format.StateKeys;
 import io.waystation.broker.group.format.TopicSettings;
 import io.waystation.broker.group.state.GroupView;
 import io.waystation.broker.jms.store.Table;
-import io.waystation.spi.access.SystemGroups;
+import io.waystation.internal.access.SystemGroups;
+import io.waystation.internal.site.SiteGroup.Content;
+import io.waystation.internal.store.GroupStore;
 import io.waystation.spi.log.BatchRecord;
 import io.waystation.spi.log.EntryKind;
 import io.waystation.spi.log.FrameKind;
 import io.waystation.spi.log.LogBounds;
 import io.waystation.spi.log.LogFrame;
-import io.waystation.spi.site.SiteGroup.Content;
-import io.waystation.spi.store.GroupStore;
 
 import org.jspecify.annotations.Nullable;
 

@@ -4,12 +4,12 @@ import io.waystation.broker.group.lineage.StoreLineage;
 import io.waystation.broker.replica.CopyMessage.LogRequest;
 import io.waystation.broker.replica.CopyMessage.LogResponse;
 import io.waystation.broker.replica.CopyMessage.StoreFile;
+import io.waystation.internal.log.Lineage;
+import io.waystation.internal.store.GroupStore;
+import io.waystation.internal.store.SnapshotAssembly;
+import io.waystation.internal.store.SnapshotLog;
+import io.waystation.internal.store.StoreDamagedException;
 import io.waystation.spi.env.SerialExecutor;
-import io.waystation.spi.log.Lineage;
-import io.waystation.spi.store.GroupStore;
-import io.waystation.spi.store.SnapshotAssembly;
-import io.waystation.spi.store.SnapshotLog;
-import io.waystation.spi.store.StoreDamagedException;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

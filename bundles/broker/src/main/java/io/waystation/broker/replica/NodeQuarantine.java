@@ -1,16 +1,16 @@
 package io.waystation.broker.replica;
 
+import io.waystation.internal.alarm.NodeAlarmSource;
+import io.waystation.internal.replication.GroupQuarantines;
+import io.waystation.internal.replication.KeptMessage;
+import io.waystation.internal.replication.KeptTail;
+import io.waystation.internal.store.GroupStoreProvider;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
-import io.waystation.spi.alarm.NodeAlarmSource;
 import io.waystation.spi.alarm.ReplicaAlarm;
 import io.waystation.spi.env.NodeEnvironment;
 import io.waystation.spi.env.SerialExecutor;
-import io.waystation.spi.replication.GroupQuarantines;
-import io.waystation.spi.replication.KeptMessage;
-import io.waystation.spi.replication.KeptTail;
-import io.waystation.spi.store.GroupStoreProvider;
 
 import org.jspecify.annotations.Nullable;
 

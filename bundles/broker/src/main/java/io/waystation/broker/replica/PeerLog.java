@@ -1,11 +1,11 @@
 package io.waystation.broker.replica;
 
+import io.waystation.internal.store.SnapshotLog;
 import io.waystation.spi.Term;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
 import io.waystation.spi.log.FrameKind;
 import io.waystation.spi.log.LogFrame;
-import io.waystation.spi.store.SnapshotLog;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

@@ -1,14 +1,14 @@
 package io.waystation.broker.replica;
 
 import io.waystation.broker.group.lineage.StoreLineage;
+import io.waystation.internal.log.Lineage;
+import io.waystation.internal.store.GroupStore;
 import io.waystation.spi.Term;
 import io.waystation.spi.log.BatchRecord;
 import io.waystation.spi.log.FrameKind;
-import io.waystation.spi.log.Lineage;
 import io.waystation.spi.log.LogBounds;
 import io.waystation.spi.log.LogFrame;
 import io.waystation.spi.log.MessageLog;
-import io.waystation.spi.store.GroupStore;
 
 import org.jspecify.annotations.Nullable;
 

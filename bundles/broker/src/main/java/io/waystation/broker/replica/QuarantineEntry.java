@@ -1,8 +1,8 @@
 package io.waystation.broker.replica;
 
+import io.waystation.internal.replication.KeptMessage;
+import io.waystation.internal.replication.KeptTail;
 import io.waystation.spi.GroupName;
-import io.waystation.spi.replication.KeptMessage;
-import io.waystation.spi.replication.KeptTail;
 import io.waystation.wire.jms.JmsFields;
 
 import java.io.IOException;

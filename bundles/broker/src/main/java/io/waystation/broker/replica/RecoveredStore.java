@@ -1,13 +1,13 @@
 package io.waystation.broker.replica;
 
 import io.waystation.broker.group.state.LogReplay;
+import io.waystation.internal.file.DurableFiles;
+import io.waystation.internal.recovery.QuorumRecovery;
+import io.waystation.internal.store.GroupStore;
+import io.waystation.internal.store.GroupStoreProvider;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
-import io.waystation.spi.file.DurableFiles;
-import io.waystation.spi.recovery.QuorumRecovery;
-import io.waystation.spi.store.GroupStore;
-import io.waystation.spi.store.GroupStoreProvider;
 
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,10 +1,10 @@
 package io.waystation.broker.replica;
 
+import io.waystation.internal.file.DurableFiles;
+import io.waystation.internal.mastership.ReplicaIdentity;
+import io.waystation.internal.store.StoreDamagedException;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
-import io.waystation.spi.file.DurableFiles;
-import io.waystation.spi.mastership.ReplicaIdentity;
-import io.waystation.spi.store.StoreDamagedException;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -5,12 +5,12 @@ import io.waystation.broker.group.health.DiskUsage;
 import io.waystation.broker.group.lifecycle.GroupStatus;
 import io.waystation.broker.group.lifecycle.ReplicaView;
 import io.waystation.broker.group.retention.RetentionControl;
+import io.waystation.internal.replication.ZonePolicy;
+import io.waystation.internal.transport.ChannelListener;
+import io.waystation.internal.transport.NodeChannel;
+import io.waystation.internal.transport.NodeTransport;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.replication.GroupOptions;
-import io.waystation.spi.replication.ZonePolicy;
-import io.waystation.spi.transport.ChannelListener;
-import io.waystation.spi.transport.NodeChannel;
-import io.waystation.spi.transport.NodeTransport;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

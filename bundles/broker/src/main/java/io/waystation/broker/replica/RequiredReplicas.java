@@ -1,8 +1,8 @@
 package io.waystation.broker.replica;
 
 import io.waystation.broker.group.health.DiskUsage;
+import io.waystation.internal.replication.ZonePolicy;
 import io.waystation.spi.NodeId;
-import io.waystation.spi.replication.ZonePolicy;
 
 import java.util.Comparator;
 import java.util.HashMap;

@@ -4,11 +4,11 @@ import io.waystation.broker.group.format.EntryCodec;
 import io.waystation.broker.group.format.StateKeys;
 import io.waystation.broker.group.format.TopicSettings;
 import io.waystation.broker.group.state.LogReplay;
+import io.waystation.internal.store.BackupRecords;
+import io.waystation.internal.store.BackupTopics;
+import io.waystation.internal.store.GroupStore;
+import io.waystation.internal.store.GroupStoreProvider;
 import io.waystation.spi.GroupName;
-import io.waystation.spi.store.BackupRecords;
-import io.waystation.spi.store.BackupTopics;
-import io.waystation.spi.store.GroupStore;
-import io.waystation.spi.store.GroupStoreProvider;
 
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;

@@ -1,10 +1,10 @@
 package io.waystation.broker.replica;
 
 import io.waystation.broker.replica.RetainedStore.Cause;
+import io.waystation.internal.file.DurableFiles;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
-import io.waystation.spi.file.DurableFiles;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

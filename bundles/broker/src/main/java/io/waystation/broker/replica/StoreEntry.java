@@ -1,20 +1,20 @@
 package io.waystation.broker.replica;
 
 import io.waystation.broker.jms.session.TailMessages;
+import io.waystation.internal.file.DurableFiles;
+import io.waystation.internal.replication.KeptMessage;
+import io.waystation.internal.replication.KeptTail;
+import io.waystation.internal.store.GroupStore;
+import io.waystation.internal.store.GroupStoreProvider;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.Term;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
 import io.waystation.spi.env.NodeClock;
 import io.waystation.spi.env.SerialExecutor;
-import io.waystation.spi.file.DurableFiles;
 import io.waystation.spi.log.BatchRecord;
 import io.waystation.spi.log.LogFrame;
 import io.waystation.spi.log.MessageLog;
-import io.waystation.spi.replication.KeptMessage;
-import io.waystation.spi.replication.KeptTail;
-import io.waystation.spi.store.GroupStore;
-import io.waystation.spi.store.GroupStoreProvider;
 import io.waystation.wire.jms.JmsFields;
 
 import org.jspecify.annotations.Nullable;

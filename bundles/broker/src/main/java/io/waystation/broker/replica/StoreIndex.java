@@ -2,6 +2,9 @@ package io.waystation.broker.replica;
 
 import io.waystation.broker.group.format.RecordMessages;
 import io.waystation.broker.jms.session.TailMessages;
+import io.waystation.internal.replication.KeptMessage;
+import io.waystation.internal.store.GroupStore;
+import io.waystation.internal.store.StoreScrub;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.log.BatchRecord;
 import io.waystation.spi.log.EntryKind;
@@ -9,9 +12,6 @@ import io.waystation.spi.log.FrameKind;
 import io.waystation.spi.log.LogBounds;
 import io.waystation.spi.log.LogFrame;
 import io.waystation.spi.log.MessageLog;
-import io.waystation.spi.replication.KeptMessage;
-import io.waystation.spi.store.GroupStore;
-import io.waystation.spi.store.StoreScrub;
 import io.waystation.wire.message.StoredMessage;
 
 import org.jspecify.annotations.Nullable;

@@ -1,9 +1,9 @@
 package io.waystation.broker.replica;
 
+import io.waystation.internal.file.DurableFiles;
+import io.waystation.internal.replication.KeptTail;
 import io.waystation.spi.Term;
 import io.waystation.spi.WaystationException;
-import io.waystation.spi.file.DurableFiles;
-import io.waystation.spi.replication.KeptTail;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

@@ -1,13 +1,13 @@
 package io.waystation.broker.replica;
 
 import io.waystation.broker.group.format.RecordMessages;
+import io.waystation.internal.replication.KeptMessage;
+import io.waystation.internal.replication.KeptTail;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.Term;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.log.BatchRecord;
 import io.waystation.spi.log.FrameKind;
-import io.waystation.spi.replication.KeptMessage;
-import io.waystation.spi.replication.KeptTail;
 import io.waystation.wire.jms.JmsFields;
 import io.waystation.wire.message.StoredMessage;
 

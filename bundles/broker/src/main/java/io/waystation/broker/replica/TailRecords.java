@@ -46,7 +46,7 @@ public final class TailRecords implements LongFunction<@Nullable BatchRecord> {
 
     /**
      * Reads the JMS messages in a quarantined log tail, as {@link
-     * io.waystation.spi.replication.GroupQuarantines#readJms} specifies.
+     * io.waystation.internal.replication.GroupQuarantines#readJms} specifies.
      *
      * @param envelopes receives each message's envelope, and returns false to stop reading
      */

@@ -1,5 +1,6 @@
 package io.waystation.broker.single;
 
+import io.waystation.internal.replication.AdoptedLog;
 import io.waystation.spi.Check;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.Term;
@@ -9,7 +10,6 @@ import io.waystation.spi.log.BatchRecord;
 import io.waystation.spi.log.FrameKind;
 import io.waystation.spi.log.LogBounds;
 import io.waystation.spi.log.LogFrame;
-import io.waystation.spi.replication.AdoptedLog;
 import io.waystation.spi.replication.Replica;
 import io.waystation.spi.replication.ReplicaContext;
 

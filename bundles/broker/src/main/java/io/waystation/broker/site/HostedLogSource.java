@@ -1,13 +1,13 @@
 package io.waystation.broker.site;
 
 import io.waystation.broker.group.retention.TrimHold;
+import io.waystation.internal.log.Lineage;
+import io.waystation.internal.site.LogPoint;
+import io.waystation.internal.site.LogSource;
+import io.waystation.internal.site.SiteRole;
 import io.waystation.spi.Check;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
-import io.waystation.spi.log.Lineage;
-import io.waystation.spi.site.LogPoint;
-import io.waystation.spi.site.LogSource;
-import io.waystation.spi.site.SiteRole;
 
 import java.nio.file.Path;
 import java.util.Optional;

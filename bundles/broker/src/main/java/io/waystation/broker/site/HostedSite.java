@@ -1,16 +1,16 @@
 package io.waystation.broker.site;
 
 import io.waystation.broker.replica.LogContent;
+import io.waystation.internal.site.LogSource;
+import io.waystation.internal.site.MirrorSeed;
+import io.waystation.internal.site.SiteAuthority;
+import io.waystation.internal.site.SiteGroup;
+import io.waystation.internal.site.SiteStatus;
+import io.waystation.internal.store.GroupStoreProvider;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.alarm.ReplicaAlarms;
 import io.waystation.spi.cluster.ClusterFeatures;
-import io.waystation.spi.site.LogSource;
-import io.waystation.spi.site.MirrorSeed;
-import io.waystation.spi.site.SiteAuthority;
-import io.waystation.spi.site.SiteGroup;
-import io.waystation.spi.site.SiteStatus;
-import io.waystation.spi.store.GroupStoreProvider;
 
 import java.nio.file.Path;
 import java.util.List;

@@ -1,12 +1,12 @@
 package io.waystation.broker.site;
 
 import io.waystation.broker.replica.QuarantineDirectory;
+import io.waystation.internal.file.DurableFiles;
+import io.waystation.internal.site.MirrorSeed;
 import io.waystation.spi.Term;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
-import io.waystation.spi.file.DurableFiles;
 import io.waystation.spi.log.LogMeta;
-import io.waystation.spi.site.MirrorSeed;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,6 @@
 package io.waystation.broker.stats;
 
-import io.waystation.spi.access.SystemGroups;
+import io.waystation.internal.access.SystemGroups;
 import io.waystation.spi.env.NodeClock;
 import io.waystation.wire.message.Names;
 

@@ -10,10 +10,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.waystation.broker.node.BrokerFixture;
 import io.waystation.broker.node.BrokerFixture.Client;
-import io.waystation.spi.access.AccessRules;
-import io.waystation.spi.access.ClientRights;
-import io.waystation.spi.access.Permission;
-import io.waystation.spi.access.Permissions;
+import io.waystation.internal.access.AccessRules;
+import io.waystation.internal.access.ClientRights;
+import io.waystation.internal.access.Permission;
+import io.waystation.internal.access.Permissions;
 import io.waystation.wire.Credentials;
 import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.RequestCode;

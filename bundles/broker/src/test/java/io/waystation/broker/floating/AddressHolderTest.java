@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.waystation.internal.route.FloatingAddress;
 import io.waystation.spi.alarm.ReplicaAlarms;
-import io.waystation.spi.route.FloatingAddress;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;

@@ -25,6 +25,8 @@ import io.waystation.broker.memory.MemoryGroupStore;
 import io.waystation.broker.memory.StepEnvironment;
 import io.waystation.broker.memory.StepExecutor;
 import io.waystation.broker.single.SingleReplicationStrategy;
+import io.waystation.internal.settings.data.TopicPolicy;
+import io.waystation.internal.store.QueueIndex;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.Term;
@@ -35,8 +37,6 @@ import io.waystation.spi.replication.ReplicaContext;
 import io.waystation.spi.replication.ReplicaListener;
 import io.waystation.spi.replication.ReplicaPorts;
 import io.waystation.spi.replication.ReplicationStrategy;
-import io.waystation.spi.settings.data.TopicPolicy;
-import io.waystation.spi.store.QueueIndex;
 import io.waystation.wire.message.StoredMessage;
 
 import org.jspecify.annotations.Nullable;

@@ -1,21 +1,21 @@
 package io.waystation.broker.memory;
 
+import io.waystation.internal.store.BackupOrigin;
+import io.waystation.internal.store.BackupProgress;
+import io.waystation.internal.store.BackupSummary;
+import io.waystation.internal.store.GroupStore;
+import io.waystation.internal.store.MessageFinder;
+import io.waystation.internal.store.MessageSink;
+import io.waystation.internal.store.PinLists;
+import io.waystation.internal.store.QueueIndex;
+import io.waystation.internal.store.ReclaimStatus;
+import io.waystation.internal.store.StateChanges;
+import io.waystation.internal.store.StateTable;
+import io.waystation.internal.store.StoreStatus;
 import io.waystation.spi.Check;
 import io.waystation.spi.log.BatchRecord;
 import io.waystation.spi.log.EntryKind;
 import io.waystation.spi.log.MessageEntry;
-import io.waystation.spi.store.BackupOrigin;
-import io.waystation.spi.store.BackupProgress;
-import io.waystation.spi.store.BackupSummary;
-import io.waystation.spi.store.GroupStore;
-import io.waystation.spi.store.MessageFinder;
-import io.waystation.spi.store.MessageSink;
-import io.waystation.spi.store.PinLists;
-import io.waystation.spi.store.QueueIndex;
-import io.waystation.spi.store.ReclaimStatus;
-import io.waystation.spi.store.StateChanges;
-import io.waystation.spi.store.StateTable;
-import io.waystation.spi.store.StoreStatus;
 
 import org.jspecify.annotations.Nullable;
 

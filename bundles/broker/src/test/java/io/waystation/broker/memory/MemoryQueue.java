@@ -1,8 +1,8 @@
 package io.waystation.broker.memory;
 
+import io.waystation.internal.store.MessageSink;
+import io.waystation.internal.store.QueueIndex;
 import io.waystation.spi.Check;
-import io.waystation.spi.store.MessageSink;
-import io.waystation.spi.store.QueueIndex;
 
 import org.jspecify.annotations.Nullable;
 

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.waystation.spi.access.RateLimit;
+import io.waystation.internal.access.RateLimit;
 import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.jms.JmsAddress;
 import io.waystation.wire.jms.JmsError;

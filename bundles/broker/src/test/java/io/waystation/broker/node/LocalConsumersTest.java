@@ -11,7 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.waystation.broker.node.BrokerFixture.Client;
-import io.waystation.spi.route.ZoneNetworks;
+import io.waystation.internal.route.ZoneNetworks;
 import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.RequestCode;
 import io.waystation.wire.ResponseCode;

@@ -13,9 +13,9 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.waystation.broker.node.BrokerFixture.Client;
+import io.waystation.internal.route.TopicRoute;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.Term;
-import io.waystation.spi.route.TopicRoute;
 import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.RequestCode;
 import io.waystation.wire.ResponseCode;

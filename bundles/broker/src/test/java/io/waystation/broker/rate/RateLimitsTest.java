@@ -10,10 +10,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.waystation.broker.node.BrokerFixture;
 import io.waystation.broker.node.BrokerFixture.Client;
-import io.waystation.spi.access.RateLimit;
-import io.waystation.spi.access.RateLimit.Kind;
-import io.waystation.spi.status.BrokerStatus;
-import io.waystation.spi.status.RateLimitCounts;
+import io.waystation.internal.access.RateLimit;
+import io.waystation.internal.access.RateLimit.Kind;
+import io.waystation.internal.status.BrokerStatus;
+import io.waystation.internal.status.RateLimitCounts;
 import io.waystation.wire.Credentials;
 import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.RequestCode;

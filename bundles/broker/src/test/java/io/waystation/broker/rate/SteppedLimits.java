@@ -2,9 +2,9 @@ package io.waystation.broker.rate;
 
 import io.waystation.broker.memory.StepEnvironment;
 import io.waystation.broker.memory.StepExecutor;
-import io.waystation.spi.access.AccessRules;
-import io.waystation.spi.access.ClientAccess;
-import io.waystation.spi.access.RateLimit;
+import io.waystation.internal.access.AccessRules;
+import io.waystation.internal.access.ClientAccess;
+import io.waystation.internal.access.RateLimit;
 
 import java.util.List;
 import java.util.Objects;

@@ -14,9 +14,9 @@ import io.waystation.broker.replica.CopyMessage.FileList;
 import io.waystation.broker.replica.CopyMessage.Refusal;
 import io.waystation.broker.replica.CopyMessage.SnapshotRequest;
 import io.waystation.broker.replica.CopyMessage.StoreFile;
+import io.waystation.internal.store.SnapshotLog;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.WaystationException;
-import io.waystation.spi.store.SnapshotLog;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;

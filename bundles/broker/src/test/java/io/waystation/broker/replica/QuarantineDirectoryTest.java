@@ -5,11 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.waystation.broker.group.alarm.GroupAlarms;
+import io.waystation.internal.env.ThreadEnvironment;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.Term;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
-import io.waystation.spi.env.ThreadEnvironment;
 import io.waystation.spi.log.BatchBuilder;
 import io.waystation.spi.log.EntryKind;
 import io.waystation.spi.log.FrameKind;

@@ -3,7 +3,7 @@ package io.waystation.broker.replica;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
-import io.waystation.spi.mastership.ReplicaIdentity;
+import io.waystation.internal.mastership.ReplicaIdentity;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

@@ -3,8 +3,8 @@ package io.waystation.broker.replica;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.waystation.broker.group.health.DiskUsage;
+import io.waystation.internal.replication.ZonePolicy;
 import io.waystation.spi.NodeId;
-import io.waystation.spi.replication.ZonePolicy;
 
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

@@ -3,7 +3,7 @@ package io.waystation.controller.admin;
 import io.waystation.controller.Configuration;
 import io.waystation.controller.ControllerState;
 import io.waystation.controller.KeyValues;
-import io.waystation.spi.topology.Topology;
+import io.waystation.internal.topology.Topology;
 
 /**
  * The controller's state as reported in one response of the leader. Immutable.

@@ -1,7 +1,7 @@
 package io.waystation.controller.admin;
 
 import io.waystation.controller.TopologyChange;
-import io.waystation.spi.topology.Topology;
+import io.waystation.internal.topology.Topology;
 
 import org.osgi.annotation.versioning.ProviderType;
 

@@ -1,7 +1,7 @@
 package io.waystation.controller.compat;
 
+import io.waystation.internal.secret.SecretsKey;
 import io.waystation.spi.cluster.FeatureLevel;
-import io.waystation.spi.secret.SecretsKey;
 import io.waystation.spi.text.Text;
 
 import java.nio.charset.StandardCharsets;

@@ -1,7 +1,7 @@
 package io.waystation.controller.lease;
 
+import io.waystation.internal.transport.NodeTransport;
 import io.waystation.spi.Check;
-import io.waystation.spi.transport.NodeTransport;
 
 import java.util.concurrent.TimeUnit;
 

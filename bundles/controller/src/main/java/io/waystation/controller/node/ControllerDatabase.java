@@ -10,10 +10,10 @@ import io.waystation.controller.protocol.RecordCodec;
 import io.waystation.controller.protocol.RecordCodec.Snapshot;
 import io.waystation.controller.protocol.TopologyCodec;
 import io.waystation.controller.schema.Schema;
+import io.waystation.internal.topology.Topology;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
-import io.waystation.spi.topology.Topology;
 
 import org.h2.jdbcx.JdbcDataSource;
 

@@ -3,10 +3,10 @@ package io.waystation.controller.node;
 import io.waystation.controller.lease.LeaseTimes;
 import io.waystation.controller.options.ConfigurationCatalogue;
 import io.waystation.controller.protocol.VoterOptions;
+import io.waystation.internal.topology.Topology;
 import io.waystation.spi.Check;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
-import io.waystation.spi.topology.Topology;
 
 import java.nio.file.Path;
 import java.util.Arrays;

@@ -1,11 +1,11 @@
 package io.waystation.controller.node;
 
+import io.waystation.internal.file.DurableFiles;
+import io.waystation.internal.store.BackupSettings;
 import io.waystation.spi.Check;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
-import io.waystation.spi.file.DurableFiles;
-import io.waystation.spi.store.BackupSettings;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

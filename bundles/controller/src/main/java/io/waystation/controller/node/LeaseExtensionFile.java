@@ -2,8 +2,8 @@ package io.waystation.controller.node;
 
 import io.waystation.controller.Configuration;
 import io.waystation.controller.lease.LeaseTimes;
+import io.waystation.internal.file.DurableFiles;
 import io.waystation.spi.WaystationException;
-import io.waystation.spi.file.DurableFiles;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -1,15 +1,15 @@
 package io.waystation.controller.node;
 
 import io.waystation.controller.protocol.TopologyCodec;
+import io.waystation.internal.file.DurableFiles;
+import io.waystation.internal.topology.ClusterTopology;
+import io.waystation.internal.topology.ControllerSeeds;
+import io.waystation.internal.topology.GroupDefinition;
+import io.waystation.internal.topology.NodeInfo;
+import io.waystation.internal.topology.Topology;
 import io.waystation.spi.Check;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.WaystationException;
-import io.waystation.spi.file.DurableFiles;
-import io.waystation.spi.topology.ClusterTopology;
-import io.waystation.spi.topology.ControllerSeeds;
-import io.waystation.spi.topology.GroupDefinition;
-import io.waystation.spi.topology.NodeInfo;
-import io.waystation.spi.topology.Topology;
 
 import org.osgi.framework.BundleContext;
 import org.osgi.service.component.annotations.Activate;

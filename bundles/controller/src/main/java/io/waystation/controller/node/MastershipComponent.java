@@ -1,7 +1,7 @@
 package io.waystation.controller.node;
 
+import io.waystation.internal.mastership.MastershipProvider;
 import io.waystation.spi.mastership.Mastership;
-import io.waystation.spi.mastership.MastershipProvider;
 
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.ServiceRegistration;

@@ -1,9 +1,9 @@
 package io.waystation.controller.node;
 
+import io.waystation.internal.topology.GroupDefinition;
+import io.waystation.internal.topology.NodeInfo;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
-import io.waystation.spi.topology.GroupDefinition;
-import io.waystation.spi.topology.NodeInfo;
 
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,5 +1,6 @@
 package io.waystation.controller.node;
 
+import io.waystation.internal.file.DurableFiles;
 import io.waystation.raft.RaftGroupOptions;
 import io.waystation.raft.RaftGroups;
 import io.waystation.raft.RaftMember;
@@ -8,7 +9,6 @@ import io.waystation.spi.Check;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
-import io.waystation.spi.file.DurableFiles;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

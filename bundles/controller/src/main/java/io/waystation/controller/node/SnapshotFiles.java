@@ -2,7 +2,7 @@ package io.waystation.controller.node;
 
 import io.waystation.controller.protocol.RecordCodec;
 import io.waystation.controller.protocol.RecordCodec.Snapshot;
-import io.waystation.spi.file.DurableFiles;
+import io.waystation.internal.file.DurableFiles;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -3,14 +3,14 @@ package io.waystation.controller.node;
 import io.waystation.controller.ControllerState;
 import io.waystation.controller.protocol.CommandCodec;
 import io.waystation.controller.protocol.RecordCodec.Snapshot;
+import io.waystation.internal.store.GroupStore;
+import io.waystation.internal.store.GroupStoreProvider;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.log.BatchRecord;
 import io.waystation.spi.log.FrameKind;
 import io.waystation.spi.log.LogFrame;
 import io.waystation.spi.log.MessageLog;
-import io.waystation.spi.store.GroupStore;
-import io.waystation.spi.store.GroupStoreProvider;
 
 import java.io.IOException;
 import java.nio.file.Files;

@@ -6,11 +6,11 @@ import io.waystation.controller.TopologyRules;
 import io.waystation.controller.admin.MetadataListener;
 import io.waystation.controller.admin.MetadataSnapshot;
 import io.waystation.controller.admin.TopologyAdmin;
+import io.waystation.internal.topology.Topology;
+import io.waystation.internal.transport.PeerDirectory;
 import io.waystation.spi.cluster.ClusterFeatures;
 import io.waystation.spi.cluster.ClusterId;
 import io.waystation.spi.text.Text;
-import io.waystation.spi.topology.Topology;
-import io.waystation.spi.transport.PeerDirectory;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

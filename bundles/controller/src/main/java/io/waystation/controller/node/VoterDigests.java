@@ -3,10 +3,10 @@ package io.waystation.controller.node;
 import io.waystation.controller.VoterSet;
 import io.waystation.controller.protocol.RecordCodec;
 import io.waystation.controller.protocol.RecordCodec.Snapshot;
+import io.waystation.internal.transport.ChannelListener;
+import io.waystation.internal.transport.NodeChannel;
+import io.waystation.internal.transport.NodeTransport;
 import io.waystation.spi.NodeId;
-import io.waystation.spi.transport.ChannelListener;
-import io.waystation.spi.transport.NodeChannel;
-import io.waystation.spi.transport.NodeTransport;
 
 import org.jspecify.annotations.Nullable;
 

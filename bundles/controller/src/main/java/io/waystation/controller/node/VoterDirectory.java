@@ -1,8 +1,8 @@
 package io.waystation.controller.node;
 
 import io.waystation.controller.schema.DatabaseDamage;
-import io.waystation.spi.NewerFormatException;
-import io.waystation.spi.file.DurableFiles;
+import io.waystation.internal.cluster.NewerFormatException;
+import io.waystation.internal.file.DurableFiles;
 
 import java.io.IOException;
 import java.nio.file.FileSystemException;

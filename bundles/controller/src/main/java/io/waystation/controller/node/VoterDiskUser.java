@@ -1,8 +1,8 @@
 package io.waystation.controller.node;
 
+import io.waystation.internal.health.DiskUser;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.env.SerialExecutor;
-import io.waystation.spi.health.DiskUser;
 
 import java.util.Map;
 import java.util.Optional;

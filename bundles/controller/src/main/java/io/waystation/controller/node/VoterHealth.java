@@ -1,7 +1,7 @@
 package io.waystation.controller.node;
 
+import io.waystation.internal.alarm.NodeAlarmSource;
 import io.waystation.spi.NodeId;
-import io.waystation.spi.alarm.NodeAlarmSource;
 import io.waystation.spi.alarm.ReplicaAlarm;
 import io.waystation.spi.env.NodeClock;
 

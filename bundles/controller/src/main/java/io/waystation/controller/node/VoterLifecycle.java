@@ -5,6 +5,7 @@ import io.waystation.controller.VoterSet;
 import io.waystation.controller.protocol.Message.EmptyNodeNotice;
 import io.waystation.controller.protocol.Message.MembershipRequest;
 import io.waystation.controller.protocol.Message.ToVoter;
+import io.waystation.internal.file.DurableFiles;
 import io.waystation.raft.RaftGroups;
 import io.waystation.raft.RaftMember;
 import io.waystation.raft.RaftTimes;
@@ -12,7 +13,6 @@ import io.waystation.spi.NodeId;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.env.NodeEnvironment;
 import io.waystation.spi.env.SerialExecutor;
-import io.waystation.spi.file.DurableFiles;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

@@ -4,12 +4,12 @@ import io.waystation.controller.ControllerState;
 import io.waystation.controller.GroupRecord;
 import io.waystation.controller.ReplaceConfiguration;
 import io.waystation.controller.Revision;
+import io.waystation.internal.replication.ZonePolicy;
+import io.waystation.internal.route.FloatingAddress;
+import io.waystation.internal.route.PublishedAddress;
+import io.waystation.internal.topology.NodeInfo;
 import io.waystation.spi.Check;
-import io.waystation.spi.replication.ZonePolicy;
-import io.waystation.spi.route.FloatingAddress;
-import io.waystation.spi.route.PublishedAddress;
 import io.waystation.spi.text.Text;
-import io.waystation.spi.topology.NodeInfo;
 
 import java.util.List;
 import java.util.Map;

@@ -16,10 +16,10 @@ import io.waystation.controller.GroupCommand.Reaffirm;
 import io.waystation.controller.GroupCommand.Register;
 import io.waystation.controller.RecordElection;
 import io.waystation.controller.ReplaceConfiguration;
+import io.waystation.internal.cluster.FormatVersion;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.cluster.FeatureLevel;
-import io.waystation.spi.cluster.FormatVersion;
 import io.waystation.spi.mastership.LogEnd;
 import io.waystation.spi.mastership.NextEra;
 

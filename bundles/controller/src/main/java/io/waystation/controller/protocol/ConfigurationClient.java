@@ -10,11 +10,11 @@ import io.waystation.controller.admin.ConfigurationDocument;
 import io.waystation.controller.admin.ConfigurationDocument.Outcome;
 import io.waystation.controller.options.ConfigurationCatalogue;
 import io.waystation.controller.options.GroupOptionRules;
+import io.waystation.internal.topology.Topology;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
 import io.waystation.spi.text.Text;
-import io.waystation.spi.topology.Topology;
 
 import java.util.Map;
 import java.util.Optional;

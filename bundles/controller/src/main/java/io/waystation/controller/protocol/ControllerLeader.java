@@ -28,12 +28,12 @@ import io.waystation.controller.protocol.Message.GroupVoteRequest;
 import io.waystation.controller.protocol.Message.HandOverRequest;
 import io.waystation.controller.protocol.Message.ReplicaHeartbeat;
 import io.waystation.controller.protocol.Message.VoteRequest;
+import io.waystation.internal.mastership.ReplicaIdentity;
+import io.waystation.internal.mastership.ReplicaReport;
+import io.waystation.internal.topology.Topology;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.mastership.LogEnd;
-import io.waystation.spi.mastership.ReplicaIdentity;
-import io.waystation.spi.mastership.ReplicaReport;
-import io.waystation.spi.topology.Topology;
 
 import org.jspecify.annotations.Nullable;
 

@@ -5,10 +5,10 @@ import io.waystation.controller.ControllerState;
 import io.waystation.controller.Election;
 import io.waystation.controller.Election.Cause;
 import io.waystation.controller.Revision;
+import io.waystation.internal.alarm.NodeAlarmSource;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.Term;
-import io.waystation.spi.alarm.NodeAlarmSource;
 import io.waystation.spi.alarm.ReplicaAlarm;
 import io.waystation.spi.env.NodeClock;
 

@@ -11,12 +11,12 @@ import io.waystation.controller.admin.ReplicaView;
 import io.waystation.controller.protocol.Message.DesiredStateRequest;
 import io.waystation.controller.protocol.Message.DesiredStateResponse;
 import io.waystation.controller.protocol.Message.PlacementUpdate;
+import io.waystation.internal.mastership.Placement;
+import io.waystation.internal.topology.GroupDefinition;
+import io.waystation.internal.topology.Topology;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
-import io.waystation.spi.mastership.Placement;
 import io.waystation.spi.replication.GroupOptions;
-import io.waystation.spi.topology.GroupDefinition;
-import io.waystation.spi.topology.Topology;
 
 import org.jspecify.annotations.Nullable;
 

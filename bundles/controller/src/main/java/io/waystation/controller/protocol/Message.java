@@ -7,14 +7,14 @@ import io.waystation.controller.RecordElection;
 import io.waystation.controller.VoterSet;
 import io.waystation.controller.admin.LastReplicaReport;
 import io.waystation.controller.admin.ReplicaView;
+import io.waystation.internal.mastership.Placement;
+import io.waystation.internal.mastership.ReplicaReport;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.Term;
 import io.waystation.spi.mastership.GroupDecision;
 import io.waystation.spi.mastership.GroupWish;
 import io.waystation.spi.mastership.LogEnd;
-import io.waystation.spi.mastership.Placement;
-import io.waystation.spi.mastership.ReplicaReport;
 
 import org.jspecify.annotations.Nullable;
 

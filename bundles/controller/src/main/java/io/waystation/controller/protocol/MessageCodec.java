@@ -28,10 +28,10 @@ import io.waystation.controller.protocol.Message.StateResponse;
 import io.waystation.controller.protocol.Message.VoteRequest;
 import io.waystation.controller.protocol.Message.VoteResponse;
 import io.waystation.controller.protocol.Message.VoterSetUpdate;
+import io.waystation.internal.cluster.FormatVersion;
+import io.waystation.internal.mastership.Placement;
 import io.waystation.spi.NodeId;
-import io.waystation.spi.cluster.FormatVersion;
 import io.waystation.spi.mastership.GroupWish;
-import io.waystation.spi.mastership.Placement;
 
 import java.nio.ByteBuffer;
 import java.util.HashSet;

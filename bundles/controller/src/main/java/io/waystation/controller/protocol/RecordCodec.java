@@ -10,16 +10,16 @@ import io.waystation.controller.Registration;
 import io.waystation.controller.Revision;
 import io.waystation.controller.Revision.Change;
 import io.waystation.controller.VoterSet;
+import io.waystation.internal.cluster.FormatVersion;
+import io.waystation.internal.mastership.ReplicaIdentity;
+import io.waystation.internal.mastership.ReplicaReport;
 import io.waystation.spi.Check;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.WaystationException.Category;
-import io.waystation.spi.cluster.FormatVersion;
 import io.waystation.spi.mastership.Era;
 import io.waystation.spi.mastership.GroupDecision;
 import io.waystation.spi.mastership.LogEnd;
 import io.waystation.spi.mastership.Reach;
-import io.waystation.spi.mastership.ReplicaIdentity;
-import io.waystation.spi.mastership.ReplicaReport;
 
 import org.jspecify.annotations.Nullable;
 

@@ -7,6 +7,8 @@ import io.waystation.controller.protocol.Message.HandOverRequest;
 import io.waystation.controller.protocol.Message.ReplicaHeartbeat;
 import io.waystation.controller.protocol.Message.ReplicaResponse;
 import io.waystation.controller.protocol.PendingCommands.PendingCommand;
+import io.waystation.internal.mastership.ReplicaIdentity;
+import io.waystation.internal.mastership.ReplicaReport;
 import io.waystation.spi.Check;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
@@ -17,8 +19,6 @@ import io.waystation.spi.mastership.LogEnd;
 import io.waystation.spi.mastership.MasterFault;
 import io.waystation.spi.mastership.Mastership;
 import io.waystation.spi.mastership.NextEra;
-import io.waystation.spi.mastership.ReplicaIdentity;
-import io.waystation.spi.mastership.ReplicaReport;
 import io.waystation.spi.mastership.SelfElectedReplica;
 import io.waystation.spi.replication.GroupOptions;
 

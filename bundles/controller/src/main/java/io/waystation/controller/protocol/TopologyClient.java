@@ -5,12 +5,12 @@ import io.waystation.controller.ControllerState;
 import io.waystation.controller.TopologyChange;
 import io.waystation.controller.TopologyRules;
 import io.waystation.controller.admin.TopologyAdmin;
+import io.waystation.internal.topology.Topology;
 import io.waystation.spi.Check;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
 import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.spi.text.Text;
-import io.waystation.spi.topology.Topology;
 
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

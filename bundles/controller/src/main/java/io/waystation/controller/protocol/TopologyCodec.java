@@ -2,12 +2,12 @@ package io.waystation.controller.protocol;
 
 import io.waystation.controller.ChangeTopology;
 import io.waystation.controller.TopologyChange;
+import io.waystation.internal.cluster.FormatVersion;
+import io.waystation.internal.topology.GroupDefinition;
+import io.waystation.internal.topology.NodeInfo;
+import io.waystation.internal.topology.Topology;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
-import io.waystation.spi.cluster.FormatVersion;
-import io.waystation.spi.topology.GroupDefinition;
-import io.waystation.spi.topology.NodeInfo;
-import io.waystation.spi.topology.Topology;
 
 import java.nio.ByteBuffer;
 import java.util.HashMap;

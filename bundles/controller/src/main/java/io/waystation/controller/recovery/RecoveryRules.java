@@ -8,13 +8,13 @@ import io.waystation.controller.GroupRecord.Phase;
 import io.waystation.controller.ReplaceConfiguration;
 import io.waystation.controller.Revision;
 import io.waystation.controller.VoterSet;
+import io.waystation.internal.recovery.QuorumRecovery.GroupPlan;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.Term;
 import io.waystation.spi.mastership.Era;
 import io.waystation.spi.mastership.LogEnd;
 import io.waystation.spi.mastership.Reach;
-import io.waystation.spi.recovery.QuorumRecovery.GroupPlan;
 
 import java.util.Collection;
 import java.util.Comparator;

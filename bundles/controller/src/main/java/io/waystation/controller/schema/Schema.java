@@ -1,8 +1,8 @@
 package io.waystation.controller.schema;
 
+import io.waystation.internal.cluster.FormatVersion;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
-import io.waystation.spi.cluster.FormatVersion;
 
 import java.sql.Connection;
 import java.sql.ResultSet;

@@ -14,13 +14,13 @@ import io.waystation.controller.VoterSet;
 import io.waystation.controller.admin.MetadataListener;
 import io.waystation.controller.admin.MetadataSnapshot;
 import io.waystation.controller.admin.MetadataSource.Subscription;
+import io.waystation.internal.env.ThreadEnvironment;
+import io.waystation.internal.topology.Topology;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
 import io.waystation.spi.cluster.ClusterFeatures;
 import io.waystation.spi.env.NodeClock;
 import io.waystation.spi.env.NodeEnvironment;
-import io.waystation.spi.env.ThreadEnvironment;
-import io.waystation.spi.topology.Topology;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;

@@ -23,6 +23,8 @@ import io.waystation.controller.protocol.Message.VoteResponse;
 import io.waystation.controller.protocol.Voter;
 import io.waystation.controller.protocol.VoterOptions;
 import io.waystation.controller.protocol.VoterPorts;
+import io.waystation.internal.mastership.ReplicaIdentity;
+import io.waystation.internal.mastership.ReplicaReport;
 import io.waystation.raft.RaftMember;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
@@ -30,8 +32,6 @@ import io.waystation.spi.Term;
 import io.waystation.spi.mastership.Era;
 import io.waystation.spi.mastership.LogEnd;
 import io.waystation.spi.mastership.Reach;
-import io.waystation.spi.mastership.ReplicaIdentity;
-import io.waystation.spi.mastership.ReplicaReport;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

@@ -2,8 +2,8 @@ package io.waystation.controller.node;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.waystation.internal.env.ThreadEnvironment;
 import io.waystation.spi.env.NodeClock;
-import io.waystation.spi.env.ThreadEnvironment;
 
 import org.junit.jupiter.api.Test;
 

@@ -3,9 +3,9 @@ package io.waystation.controller.node;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.waystation.internal.store.BackupSettings;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.WaystationException;
-import io.waystation.spi.store.BackupSettings;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

@@ -5,10 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.waystation.controller.ChangeTopology;
 import io.waystation.controller.ControllerState;
 import io.waystation.controller.TopologyChange;
+import io.waystation.internal.topology.NodeInfo;
+import io.waystation.internal.topology.Topology;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
-import io.waystation.spi.topology.NodeInfo;
-import io.waystation.spi.topology.Topology;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

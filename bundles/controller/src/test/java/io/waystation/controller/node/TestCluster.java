@@ -11,6 +11,7 @@ import io.waystation.controller.admin.KeyValueStore;
 import io.waystation.controller.admin.MastershipAdmin;
 import io.waystation.controller.lease.LeaseTimes;
 import io.waystation.controller.protocol.VoterOptions;
+import io.waystation.internal.env.ThreadEnvironment;
 import io.waystation.raft.RaftTimes;
 import io.waystation.raft.engine.SofaRaftGroups;
 import io.waystation.spi.GroupName;
@@ -18,7 +19,6 @@ import io.waystation.spi.NodeId;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
 import io.waystation.spi.alarm.ReplicaAlarm;
-import io.waystation.spi.env.ThreadEnvironment;
 import io.waystation.store.lmdb.LmdbGroupStoreProvider;
 import io.waystation.transport.TcpTransport;
 

@@ -1,12 +1,12 @@
 package io.waystation.controller.node;
 
+import io.waystation.internal.mastership.MastershipProvider;
+import io.waystation.internal.mastership.ReplicaIdentity;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.Term;
 import io.waystation.spi.mastership.GroupDecision;
 import io.waystation.spi.mastership.LogEnd;
 import io.waystation.spi.mastership.Mastership;
-import io.waystation.spi.mastership.MastershipProvider;
-import io.waystation.spi.mastership.ReplicaIdentity;
 
 import org.jspecify.annotations.Nullable;
 

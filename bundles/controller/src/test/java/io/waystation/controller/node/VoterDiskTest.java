@@ -4,16 +4,16 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.waystation.controller.admin.KeyValueStore;
 import io.waystation.controller.protocol.VoterOptions;
+import io.waystation.internal.env.ThreadEnvironment;
+import io.waystation.internal.store.GroupStore;
+import io.waystation.internal.store.GroupStoreProvider;
 import io.waystation.raft.RaftGroups;
 import io.waystation.raft.RaftStateMachine;
 import io.waystation.raft.RaftTimes;
 import io.waystation.raft.engine.SofaRaftGroups;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.WaystationException;
-import io.waystation.spi.env.ThreadEnvironment;
 import io.waystation.spi.log.MessageLog;
-import io.waystation.spi.store.GroupStore;
-import io.waystation.spi.store.GroupStoreProvider;
 import io.waystation.store.lmdb.LmdbGroupStoreProvider;
 import io.waystation.transport.TcpTransport;
 

@@ -12,9 +12,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.waystation.controller.ControllerState;
 import io.waystation.controller.VoterSet;
 import io.waystation.controller.protocol.RecordCodec.Snapshot;
+import io.waystation.internal.recovery.QuorumRecovery;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.WaystationException;
-import io.waystation.spi.recovery.QuorumRecovery;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

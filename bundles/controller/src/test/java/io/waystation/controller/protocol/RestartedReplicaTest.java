@@ -8,11 +8,11 @@ import io.waystation.controller.GroupRecord;
 import io.waystation.controller.protocol.Message.HeartbeatRequest;
 import io.waystation.controller.protocol.Message.ReplicaHeartbeat;
 import io.waystation.controller.protocol.Message.ReplicaUnavailable;
+import io.waystation.internal.mastership.ReplicaIdentity;
+import io.waystation.internal.mastership.ReplicaReport;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.mastership.LogEnd;
-import io.waystation.spi.mastership.ReplicaIdentity;
-import io.waystation.spi.mastership.ReplicaReport;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

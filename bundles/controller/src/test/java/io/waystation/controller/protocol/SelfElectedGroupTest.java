@@ -9,13 +9,13 @@ import io.waystation.controller.protocol.Message.DesiredStateRequest;
 import io.waystation.controller.protocol.Message.DesiredStateResponse;
 import io.waystation.controller.protocol.Message.PlacementUpdate;
 import io.waystation.controller.protocol.SingleVoter.Sent;
+import io.waystation.internal.mastership.Placement;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.Term;
 import io.waystation.spi.mastership.Era;
 import io.waystation.spi.mastership.GroupWish;
 import io.waystation.spi.mastership.LogEnd;
-import io.waystation.spi.mastership.Placement;
 
 import org.junit.jupiter.api.Test;
 

@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
-import io.waystation.spi.file.DurableFiles;
+import io.waystation.internal.file.DurableFiles;
 
 import java.io.IOException;
 import java.nio.file.Files;

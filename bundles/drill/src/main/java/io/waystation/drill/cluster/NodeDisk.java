@@ -1,6 +1,6 @@
 package io.waystation.drill.cluster;
 
-import io.waystation.spi.file.DurableFiles;
+import io.waystation.internal.file.DurableFiles;
 
 import java.io.IOException;
 import java.io.RandomAccessFile;

@@ -1,8 +1,8 @@
 package io.waystation.drill.cluster;
 
-import io.waystation.spi.file.DurableFiles;
-import io.waystation.spi.tls.CertificateIssuer;
-import io.waystation.spi.tls.TlsIdentity;
+import io.waystation.internal.file.DurableFiles;
+import io.waystation.internal.tls.CertificateIssuer;
+import io.waystation.internal.tls.TlsIdentity;
 
 import java.io.IOException;
 import java.nio.file.Files;

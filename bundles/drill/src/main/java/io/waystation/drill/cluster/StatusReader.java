@@ -5,7 +5,7 @@ import io.waystation.client.ClientOptions;
 import io.waystation.client.Failure;
 import io.waystation.client.Waystation;
 import io.waystation.client.WaystationException;
-import io.waystation.spi.status.BrokerStatus;
+import io.waystation.internal.status.BrokerStatus;
 import io.waystation.wire.Credentials;
 import io.waystation.wire.body.BrokerData;
 import io.waystation.wire.net.TlsOptions;

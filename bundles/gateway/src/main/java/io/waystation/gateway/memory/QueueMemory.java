@@ -1,7 +1,7 @@
 package io.waystation.gateway.memory;
 
+import io.waystation.internal.alarm.SharedLimit;
 import io.waystation.spi.alarm.ReplicaAlarm;
-import io.waystation.spi.alarm.SharedLimit;
 import io.waystation.spi.management.PluginMetric;
 import io.waystation.wire.net.MemoryBudget;
 

@@ -1,8 +1,8 @@
 package io.waystation.gateway.port;
 
+import io.waystation.internal.route.RouteRegistry;
+import io.waystation.internal.transport.NodeTransport;
 import io.waystation.spi.NodeId;
-import io.waystation.spi.route.RouteRegistry;
-import io.waystation.spi.transport.NodeTransport;
 import io.waystation.wire.message.Names;
 
 import java.util.Set;

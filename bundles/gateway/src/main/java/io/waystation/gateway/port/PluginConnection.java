@@ -10,7 +10,8 @@ import io.netty.util.concurrent.ScheduledFuture;
 import io.waystation.gateway.queue.Queues;
 import io.waystation.gateway.session.Caller;
 import io.waystation.gateway.session.Sessions;
-import io.waystation.spi.access.OpenConnection;
+import io.waystation.internal.access.OpenConnection;
+import io.waystation.internal.route.ClientZones;
 import io.waystation.spi.protocol.ClientConnection;
 import io.waystation.spi.protocol.ClientSession;
 import io.waystation.spi.protocol.ConnectionListener;
@@ -19,7 +20,6 @@ import io.waystation.spi.protocol.RequestSignature;
 import io.waystation.spi.protocol.queue.QueueConnection;
 import io.waystation.spi.protocol.queue.QueueListener;
 import io.waystation.spi.protocol.queue.QueueLogin;
-import io.waystation.spi.route.ClientZones;
 import io.waystation.wire.net.ConnectionMeter;
 import io.waystation.wire.net.LogLimiter;
 

@@ -3,7 +3,7 @@ package io.waystation.gateway.port;
 import io.netty.channel.EventLoop;
 import io.waystation.gateway.memory.QueueMemory;
 import io.waystation.gateway.session.NodeView;
-import io.waystation.spi.access.ClientProtocols;
+import io.waystation.internal.access.ClientProtocols;
 import io.waystation.spi.cluster.ClusterFeatures;
 import io.waystation.wire.net.MemoryBudget;
 

@@ -1,12 +1,12 @@
 package io.waystation.gateway.port;
 
+import io.waystation.internal.certificate.ClientCertificates;
+import io.waystation.internal.file.DurableFiles;
+import io.waystation.internal.tls.CertificateIssuer;
+import io.waystation.internal.tls.NodeTls;
+import io.waystation.internal.tls.TlsContexts;
+import io.waystation.internal.tls.TlsIdentity;
 import io.waystation.spi.WaystationException;
-import io.waystation.spi.certificate.ClientCertificates;
-import io.waystation.spi.file.DurableFiles;
-import io.waystation.spi.tls.CertificateIssuer;
-import io.waystation.spi.tls.NodeTls;
-import io.waystation.spi.tls.TlsContexts;
-import io.waystation.spi.tls.TlsIdentity;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

@@ -1,10 +1,10 @@
 package io.waystation.gateway.port;
 
 import io.netty.channel.Channel;
-import io.waystation.spi.access.ClientPort;
-import io.waystation.spi.access.ClientPort.State;
+import io.waystation.internal.access.ClientPort;
+import io.waystation.internal.access.ClientPort.State;
+import io.waystation.internal.alarm.SharedLimit;
 import io.waystation.spi.alarm.ReplicaAlarm;
-import io.waystation.spi.alarm.SharedLimit;
 import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.spi.management.PluginMetric;
 import io.waystation.spi.protocol.ProtocolProvider;

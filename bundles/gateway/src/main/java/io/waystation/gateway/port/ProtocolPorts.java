@@ -1,10 +1,10 @@
 package io.waystation.gateway.port;
 
 import io.netty.util.concurrent.ScheduledFuture;
+import io.waystation.internal.access.ClientPort;
+import io.waystation.internal.access.OpenConnection;
+import io.waystation.internal.access.OpenConnections;
 import io.waystation.spi.Check;
-import io.waystation.spi.access.ClientPort;
-import io.waystation.spi.access.OpenConnection;
-import io.waystation.spi.access.OpenConnections;
 import io.waystation.spi.alarm.ReplicaAlarm;
 import io.waystation.spi.management.PluginMetric;
 import io.waystation.spi.protocol.ProtocolProvider;

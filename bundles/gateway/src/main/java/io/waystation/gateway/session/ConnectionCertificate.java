@@ -1,10 +1,10 @@
 package io.waystation.gateway.session;
 
-import io.waystation.spi.access.AccessRules;
-import io.waystation.spi.access.ClientAccess;
-import io.waystation.spi.access.ClientRights;
-import io.waystation.spi.certificate.CertificateCheck;
-import io.waystation.spi.certificate.PresentedCertificate;
+import io.waystation.internal.access.AccessRules;
+import io.waystation.internal.access.ClientAccess;
+import io.waystation.internal.access.ClientRights;
+import io.waystation.internal.certificate.CertificateCheck;
+import io.waystation.internal.certificate.PresentedCertificate;
 import io.waystation.spi.protocol.ProtocolException;
 import io.waystation.spi.protocol.ProtocolException.Reason;
 import io.waystation.spi.protocol.RequestSignature;

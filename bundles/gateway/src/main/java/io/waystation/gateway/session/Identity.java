@@ -1,9 +1,9 @@
 package io.waystation.gateway.session;
 
-import io.waystation.spi.access.AccessRules;
-import io.waystation.spi.access.ClientAccess;
-import io.waystation.spi.access.ClientRights;
-import io.waystation.spi.access.Permission;
+import io.waystation.internal.access.AccessRules;
+import io.waystation.internal.access.ClientAccess;
+import io.waystation.internal.access.ClientRights;
+import io.waystation.internal.access.Permission;
 import io.waystation.wire.Credentials;
 
 import org.jspecify.annotations.Nullable;

@@ -1,9 +1,9 @@
 package io.waystation.gateway.session;
 
+import io.waystation.internal.access.ClientRights;
+import io.waystation.internal.route.BrokerRoute;
+import io.waystation.internal.tls.NodeTls;
 import io.waystation.spi.GroupName;
-import io.waystation.spi.access.ClientRights;
-import io.waystation.spi.route.BrokerRoute;
-import io.waystation.spi.tls.NodeTls;
 import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.jms.RequestQueue;
 import io.waystation.wire.net.Addresses;

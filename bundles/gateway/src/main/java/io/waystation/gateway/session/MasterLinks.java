@@ -1,9 +1,9 @@
 package io.waystation.gateway.session;
 
+import io.waystation.internal.route.BrokerRoute;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.protocol.ProtocolException;
 import io.waystation.spi.protocol.ProtocolException.Reason;
-import io.waystation.spi.route.BrokerRoute;
 
 import java.util.HashMap;
 import java.util.List;

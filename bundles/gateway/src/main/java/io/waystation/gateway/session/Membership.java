@@ -1,7 +1,7 @@
 package io.waystation.gateway.session;
 
-import io.waystation.spi.access.AccessRules;
-import io.waystation.spi.access.ClientAccess;
+import io.waystation.internal.access.AccessRules;
+import io.waystation.internal.access.ClientAccess;
 import io.waystation.spi.protocol.ProtocolException;
 import io.waystation.spi.protocol.ProtocolException.Reason;
 import io.waystation.spi.protocol.topic.ReceiveRequest;

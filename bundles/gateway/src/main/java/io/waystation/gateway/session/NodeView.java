@@ -1,10 +1,10 @@
 package io.waystation.gateway.session;
 
-import io.waystation.spi.access.ClientAccess;
-import io.waystation.spi.route.ClientZones;
-import io.waystation.spi.route.RouteRegistry;
-import io.waystation.spi.settings.data.DataSettings;
-import io.waystation.spi.tls.NodeTls;
+import io.waystation.internal.access.ClientAccess;
+import io.waystation.internal.route.ClientZones;
+import io.waystation.internal.route.RouteRegistry;
+import io.waystation.internal.settings.data.DataSettings;
+import io.waystation.internal.tls.NodeTls;
 import io.waystation.wire.body.RetryDelays;
 import io.waystation.wire.net.RelayKey;
 

@@ -1,13 +1,13 @@
 package io.waystation.gateway.session;
 
+import io.waystation.internal.route.BrokerRoute;
+import io.waystation.internal.route.ClientZones;
+import io.waystation.internal.route.RouteRegistry;
+import io.waystation.internal.route.TopicRoute;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.protocol.ProtocolException;
 import io.waystation.spi.protocol.ProtocolException.Reason;
 import io.waystation.spi.protocol.topic.TopicQueues;
-import io.waystation.spi.route.BrokerRoute;
-import io.waystation.spi.route.ClientZones;
-import io.waystation.spi.route.RouteRegistry;
-import io.waystation.spi.route.TopicRoute;
 import io.waystation.wire.body.QueueData;
 import io.waystation.wire.message.Names;
 import io.waystation.wire.message.StableChoice;

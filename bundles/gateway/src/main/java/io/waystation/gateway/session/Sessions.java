@@ -1,8 +1,8 @@
 package io.waystation.gateway.session;
 
-import io.waystation.spi.access.AccessRules;
-import io.waystation.spi.access.ClientRights;
-import io.waystation.spi.access.OpenConnection;
+import io.waystation.internal.access.AccessRules;
+import io.waystation.internal.access.ClientRights;
+import io.waystation.internal.access.OpenConnection;
 import io.waystation.spi.protocol.ClientConnection.Authentication;
 import io.waystation.spi.protocol.ClientSession;
 import io.waystation.spi.protocol.ProtocolException;

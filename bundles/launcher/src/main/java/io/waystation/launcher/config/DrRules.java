@@ -1,6 +1,6 @@
 package io.waystation.launcher.config;
 
-import io.waystation.spi.site.SiteConfiguration;
+import io.waystation.internal.site.SiteConfiguration;
 
 import java.util.List;
 

@@ -1,9 +1,9 @@
 package io.waystation.launcher.config;
 
+import io.waystation.internal.settings.catalog.SettingsCatalog;
 import io.waystation.launcher.home.ConfigurationException;
 import io.waystation.launcher.host.FileErrors;
 import io.waystation.spi.settings.Scope;
-import io.waystation.spi.settings.catalog.SettingsCatalog;
 
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,12 +1,12 @@
 package io.waystation.launcher.config;
 
+import io.waystation.internal.settings.catalog.SettingsCatalog;
 import io.waystation.launcher.home.ConfigurationException;
 import io.waystation.launcher.home.Role;
 import io.waystation.spi.settings.PluginSettings;
 import io.waystation.spi.settings.Scope;
 import io.waystation.spi.settings.Setting;
 import io.waystation.spi.settings.SettingText;
-import io.waystation.spi.settings.catalog.SettingsCatalog;
 import io.waystation.spi.text.Text;
 
 import java.io.IOException;

@@ -1,11 +1,11 @@
 package io.waystation.launcher.config;
 
+import io.waystation.internal.file.DurableFiles;
+import io.waystation.internal.settings.catalog.SettingsCatalog;
 import io.waystation.launcher.home.ConfigurationException;
 import io.waystation.launcher.home.Home;
 import io.waystation.launcher.home.StartException;
-import io.waystation.spi.file.DurableFiles;
 import io.waystation.spi.settings.SettingText;
-import io.waystation.spi.settings.catalog.SettingsCatalog;
 import io.waystation.spi.text.InvalidValueException;
 import io.waystation.spi.text.Text;
 

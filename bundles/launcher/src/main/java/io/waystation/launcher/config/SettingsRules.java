@@ -1,10 +1,10 @@
 package io.waystation.launcher.config;
 
-import io.waystation.spi.log.MessageLimits;
+import io.waystation.internal.log.MessageLimits;
+import io.waystation.internal.settings.catalog.SettingsCatalog;
 import io.waystation.spi.settings.Scope;
 import io.waystation.spi.settings.Setting;
 import io.waystation.spi.settings.ValueType;
-import io.waystation.spi.settings.catalog.SettingsCatalog;
 import io.waystation.spi.text.Text;
 
 import java.net.Inet4Address;

@@ -1,8 +1,8 @@
 package io.waystation.launcher.config;
 
+import io.waystation.internal.settings.catalog.SettingsCatalog;
 import io.waystation.spi.settings.Scope;
 import io.waystation.spi.settings.Setting;
-import io.waystation.spi.settings.catalog.SettingsCatalog;
 
 import java.util.List;
 import java.util.regex.Pattern;

@@ -1,6 +1,6 @@
 package io.waystation.launcher.disk;
 
-import io.waystation.spi.file.DurableFiles;
+import io.waystation.internal.file.DurableFiles;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -1,13 +1,13 @@
 package io.waystation.launcher.home;
 
+import io.waystation.internal.access.ClientAccess;
+import io.waystation.internal.certificate.ClientCertificates;
+import io.waystation.internal.file.Marker;
+import io.waystation.internal.secret.KeyRing;
+import io.waystation.internal.site.SiteConfigurations;
+import io.waystation.internal.transport.ClusterSecret;
 import io.waystation.launcher.host.FileErrors;
 import io.waystation.launcherapi.PendingSetup;
-import io.waystation.spi.access.ClientAccess;
-import io.waystation.spi.certificate.ClientCertificates;
-import io.waystation.spi.file.Marker;
-import io.waystation.spi.secret.KeyRing;
-import io.waystation.spi.site.SiteConfigurations;
-import io.waystation.spi.transport.ClusterSecret;
 
 import java.io.IOException;
 import java.nio.file.AccessMode;

@@ -1,11 +1,11 @@
 package io.waystation.launcher.node;
 
+import io.waystation.internal.file.DurableFiles;
+import io.waystation.internal.recovery.QuorumRecovery;
 import io.waystation.launcher.config.Settings;
 import io.waystation.launcher.home.Home;
 import io.waystation.launcher.home.StartException;
 import io.waystation.spi.NodeId;
-import io.waystation.spi.file.DurableFiles;
-import io.waystation.spi.recovery.QuorumRecovery;
 import io.waystation.store.lmdb.LmdbGroupStoreProvider;
 
 import org.jspecify.annotations.Nullable;

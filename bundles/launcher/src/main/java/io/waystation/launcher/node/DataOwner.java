@@ -1,11 +1,11 @@
 package io.waystation.launcher.node;
 
+import io.waystation.internal.site.SiteConfigurations;
 import io.waystation.launcher.config.Settings;
 import io.waystation.launcher.config.SettingsEditor;
 import io.waystation.launcher.config.SettingsFile;
 import io.waystation.launcher.home.ConfigurationException;
 import io.waystation.launcher.home.Home;
-import io.waystation.spi.site.SiteConfigurations;
 import io.waystation.store.lmdb.env.Directories;
 
 import java.io.IOException;

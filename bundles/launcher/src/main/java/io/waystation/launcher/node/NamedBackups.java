@@ -1,10 +1,10 @@
 package io.waystation.launcher.node;
 
+import io.waystation.internal.store.BackupAttachments;
+import io.waystation.internal.store.BackupOrigin;
+import io.waystation.internal.store.BackupSettings;
+import io.waystation.internal.store.BackupSource;
 import io.waystation.spi.GroupName;
-import io.waystation.spi.store.BackupAttachments;
-import io.waystation.spi.store.BackupOrigin;
-import io.waystation.spi.store.BackupSettings;
-import io.waystation.spi.store.BackupSource;
 import io.waystation.store.lmdb.backup.Backup;
 import io.waystation.store.lmdb.backup.BackupSet;
 

@@ -1,12 +1,12 @@
 package io.waystation.launcher.node;
 
+import io.waystation.internal.file.DurableFiles;
+import io.waystation.internal.secret.KeyRing;
+import io.waystation.internal.transport.ClusterSecret;
 import io.waystation.launcher.config.Settings;
 import io.waystation.launcher.config.SettingsEditor;
 import io.waystation.launcher.config.SettingsFile;
 import io.waystation.launcher.home.Home;
-import io.waystation.spi.file.DurableFiles;
-import io.waystation.spi.secret.KeyRing;
-import io.waystation.spi.transport.ClusterSecret;
 import io.waystation.store.lmdb.env.Directories;
 
 import java.io.IOException;

@@ -1,8 +1,8 @@
 package io.waystation.launcher.node;
 
+import io.waystation.internal.file.DurableFiles;
 import io.waystation.launcher.config.SettingsFile;
 import io.waystation.launcher.home.Home;
-import io.waystation.spi.file.DurableFiles;
 
 import java.io.IOException;
 import java.nio.file.Files;

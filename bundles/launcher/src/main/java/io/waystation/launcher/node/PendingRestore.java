@@ -1,13 +1,13 @@
 package io.waystation.launcher.node;
 
+import io.waystation.internal.file.DurableFiles;
+import io.waystation.internal.store.RestoreLog;
+import io.waystation.internal.store.StagedRestore;
 import io.waystation.launcher.config.Settings;
 import io.waystation.launcher.config.SettingsFile;
 import io.waystation.launcher.home.Home;
 import io.waystation.launcher.home.StartException;
 import io.waystation.launcher.host.NativeLibraries;
-import io.waystation.spi.file.DurableFiles;
-import io.waystation.spi.store.RestoreLog;
-import io.waystation.spi.store.StagedRestore;
 import io.waystation.store.lmdb.env.Directories;
 
 import org.slf4j.Logger;

@@ -1,13 +1,13 @@
 package io.waystation.launcher.node;
 
+import io.waystation.internal.file.DurableFiles;
+import io.waystation.internal.settings.catalog.SettingsCatalog;
 import io.waystation.launcher.config.SettingsEditor;
 import io.waystation.launcher.config.SettingsFile;
 import io.waystation.launcher.home.ConfigurationException;
 import io.waystation.launcher.home.Home;
-import io.waystation.spi.file.DurableFiles;
 import io.waystation.spi.settings.Setting;
 import io.waystation.spi.settings.SettingText;
-import io.waystation.spi.settings.catalog.SettingsCatalog;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -6,12 +6,12 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.MissingNode;
 
+import io.waystation.internal.file.DurableFiles;
 import io.waystation.launcher.config.Settings;
 import io.waystation.launcher.config.SettingsEditor;
 import io.waystation.launcher.config.SettingsFile;
 import io.waystation.launcher.home.Home;
 import io.waystation.launcher.home.StartException;
-import io.waystation.spi.file.DurableFiles;
 
 import java.io.IOException;
 import java.util.ArrayList;

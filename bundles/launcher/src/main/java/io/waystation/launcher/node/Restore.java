@@ -2,18 +2,18 @@ package io.waystation.launcher.node;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 
+import io.waystation.internal.file.DurableFiles;
+import io.waystation.internal.store.BackupAttachments;
+import io.waystation.internal.store.BackupOrigin;
+import io.waystation.internal.store.BackupSettings;
+import io.waystation.internal.store.BackupSource;
+import io.waystation.internal.store.RestoredGroup;
+import io.waystation.internal.store.StagedRestore;
 import io.waystation.launcher.config.Settings;
 import io.waystation.launcher.home.Home;
 import io.waystation.launcher.home.StartException;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
-import io.waystation.spi.file.DurableFiles;
-import io.waystation.spi.store.BackupAttachments;
-import io.waystation.spi.store.BackupOrigin;
-import io.waystation.spi.store.BackupSettings;
-import io.waystation.spi.store.BackupSource;
-import io.waystation.spi.store.RestoredGroup;
-import io.waystation.spi.store.StagedRestore;
 import io.waystation.store.lmdb.backup.Backup;
 import io.waystation.store.lmdb.backup.RestorePoint;
 import io.waystation.store.lmdb.env.Directories;

@@ -1,10 +1,10 @@
 package io.waystation.launcher.node;
 
+import io.waystation.internal.file.DurableFiles;
+import io.waystation.internal.store.RestoredGroup;
+import io.waystation.internal.store.StagedRestore;
 import io.waystation.launcher.home.Home;
 import io.waystation.launcher.home.StartException;
-import io.waystation.spi.file.DurableFiles;
-import io.waystation.spi.store.RestoredGroup;
-import io.waystation.spi.store.StagedRestore;
 import io.waystation.store.lmdb.env.Directories;
 
 import org.slf4j.Logger;

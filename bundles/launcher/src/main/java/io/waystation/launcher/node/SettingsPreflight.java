@@ -2,15 +2,15 @@ package io.waystation.launcher.node;
 
 import com.sun.management.OperatingSystemMXBean;
 
+import io.waystation.internal.settings.catalog.SettingsCatalog;
+import io.waystation.internal.tls.CertificateIssuer;
+import io.waystation.internal.tls.TlsFiles;
 import io.waystation.launcher.config.Settings;
 import io.waystation.launcher.home.Home;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.settings.Setting;
 import io.waystation.spi.settings.ValueType;
-import io.waystation.spi.settings.catalog.SettingsCatalog;
 import io.waystation.spi.text.Text;
-import io.waystation.spi.tls.CertificateIssuer;
-import io.waystation.spi.tls.TlsFiles;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,10 +1,10 @@
 package io.waystation.launcher.node;
 
+import io.waystation.internal.store.BackupSettings;
+import io.waystation.internal.store.BackupSource;
 import io.waystation.launcher.home.StartException;
 import io.waystation.launcher.host.FileErrors;
 import io.waystation.spi.WaystationException;
-import io.waystation.spi.store.BackupSettings;
-import io.waystation.spi.store.BackupSource;
 import io.waystation.store.lmdb.backup.BackupSet;
 import io.waystation.store.lmdb.backup.LmdbBackupArchive;
 import io.waystation.store.lmdb.env.Directories;

@@ -1,8 +1,8 @@
 package io.waystation.launcher.osgi;
 
+import io.waystation.internal.settings.catalog.StrategyName;
 import io.waystation.launcher.home.Role;
 import io.waystation.launcher.home.StartException;
-import io.waystation.spi.settings.catalog.StrategyName;
 
 import org.osgi.framework.AllServiceListener;
 import org.osgi.framework.BundleContext;

@@ -3,13 +3,13 @@ package io.waystation.launcher.support;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 
+import io.waystation.internal.settings.catalog.SettingsCatalog;
 import io.waystation.launcher.config.SettingsFile;
 import io.waystation.launcher.home.Build;
 import io.waystation.launcher.home.Home;
 import io.waystation.launcher.host.FileErrors;
 import io.waystation.spi.settings.Setting;
 import io.waystation.spi.settings.SettingText;
-import io.waystation.spi.settings.catalog.SettingsCatalog;
 
 import java.io.IOException;
 import java.io.InputStream;

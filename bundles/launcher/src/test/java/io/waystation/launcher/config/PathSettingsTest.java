@@ -3,11 +3,11 @@ package io.waystation.launcher.config;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.waystation.internal.settings.catalog.SettingsCatalog;
 import io.waystation.launcher.home.Home;
 import io.waystation.spi.settings.Scope;
 import io.waystation.spi.settings.Setting;
 import io.waystation.spi.settings.ValueType;
-import io.waystation.spi.settings.catalog.SettingsCatalog;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

@@ -2,8 +2,8 @@ package io.waystation.launcher.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.waystation.internal.store.StagedRestore;
 import io.waystation.launcher.home.Home;
-import io.waystation.spi.store.StagedRestore;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

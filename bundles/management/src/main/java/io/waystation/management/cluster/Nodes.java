@@ -3,6 +3,7 @@ package io.waystation.management.cluster;
 import io.waystation.controller.Configuration;
 import io.waystation.controller.Election;
 import io.waystation.controller.admin.ControllerView;
+import io.waystation.internal.topology.NodeInfo;
 import io.waystation.management.Action;
 import io.waystation.management.ActionContext;
 import io.waystation.management.Change;
@@ -20,7 +21,6 @@ import io.waystation.management.core.connect.Replica;
 import io.waystation.management.core.feature.LocalNode;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.text.Text;
-import io.waystation.spi.topology.NodeInfo;
 
 import org.jspecify.annotations.Nullable;
 

@@ -2,6 +2,9 @@ package io.waystation.management.cluster;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.waystation.internal.transport.ChannelListener;
+import io.waystation.internal.transport.NodeChannel;
+import io.waystation.internal.transport.NodeTransport;
 import io.waystation.launcherapi.NodeControl;
 import io.waystation.launcherapi.StopCountdown;
 import io.waystation.management.ManagementException;
@@ -12,9 +15,6 @@ import io.waystation.management.core.state.LocalSettings;
 import io.waystation.management.core.state.Releases;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.text.Text;
-import io.waystation.spi.transport.ChannelListener;
-import io.waystation.spi.transport.NodeChannel;
-import io.waystation.spi.transport.NodeTransport;
 
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;

@@ -2,12 +2,12 @@ package io.waystation.management.cluster;
 
 import io.waystation.controller.GroupRecord;
 import io.waystation.controller.admin.ControllerView;
+import io.waystation.internal.replication.ZonePolicy;
 import io.waystation.management.core.connect.BrokerGroup;
 import io.waystation.management.core.connect.GroupReader;
 import io.waystation.management.core.connect.Replica;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
-import io.waystation.spi.replication.ZonePolicy;
 
 import java.util.Comparator;
 import java.util.List;

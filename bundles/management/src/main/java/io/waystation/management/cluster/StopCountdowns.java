@@ -1,8 +1,8 @@
 package io.waystation.management.cluster;
 
+import io.waystation.internal.transport.NodeTransport;
 import io.waystation.management.core.rpc.NodeCall;
 import io.waystation.management.core.rpc.NodeCalls;
-import io.waystation.spi.transport.NodeTransport;
 
 import java.time.Duration;
 import java.util.Map;

@@ -2,6 +2,8 @@ package io.waystation.management.cluster;
 
 import io.waystation.controller.Configuration;
 import io.waystation.controller.admin.ControllerView;
+import io.waystation.internal.route.ClientZones;
+import io.waystation.internal.route.ZoneNetworks;
 import io.waystation.management.Action;
 import io.waystation.management.ActionContext;
 import io.waystation.management.Change;
@@ -13,8 +15,6 @@ import io.waystation.management.cluster.config.ClusterConfiguration;
 import io.waystation.management.cluster.config.NetworkTable;
 import io.waystation.management.cluster.config.NodeNetworks;
 import io.waystation.spi.WaystationException;
-import io.waystation.spi.route.ClientZones;
-import io.waystation.spi.route.ZoneNetworks;
 import io.waystation.spi.text.Text;
 
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.waystation.management.messaging;
 
+import io.waystation.internal.route.ClientZones;
+import io.waystation.internal.status.BrokerStatus;
 import io.waystation.management.core.connect.ReplicaFacts;
-import io.waystation.spi.route.ClientZones;
-import io.waystation.spi.status.BrokerStatus;
 
 import java.util.ArrayList;
 import java.util.Collection;

@@ -1,6 +1,11 @@
 package io.waystation.management.service;
 
 import io.waystation.controller.KeyValues;
+import io.waystation.internal.site.DisasterRecovery;
+import io.waystation.internal.site.SiteConfigurations;
+import io.waystation.internal.store.BackupSettings;
+import io.waystation.internal.store.RestoredGroup;
+import io.waystation.internal.transport.NodeTransport;
 import io.waystation.management.Change;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
@@ -29,12 +34,7 @@ import io.waystation.management.recovery.backup.cluster.StandaloneGroups;
 import io.waystation.management.recovery.backup.repository.BackupTarget;
 import io.waystation.management.recovery.transfer.Attachments;
 import io.waystation.management.recovery.transfer.SettingsBackup;
-import io.waystation.spi.site.DisasterRecovery;
-import io.waystation.spi.site.SiteConfigurations;
-import io.waystation.spi.store.BackupSettings;
-import io.waystation.spi.store.RestoredGroup;
 import io.waystation.spi.text.Text;
-import io.waystation.spi.transport.NodeTransport;
 
 import java.io.IOException;
 import java.nio.file.Files;

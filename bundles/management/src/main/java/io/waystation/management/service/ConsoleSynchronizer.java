@@ -1,11 +1,11 @@
 package io.waystation.management.service;
 
+import io.waystation.internal.env.BackgroundExecutor;
+import io.waystation.internal.transport.NodeTransport;
 import io.waystation.management.core.audit.AuditExchange;
 import io.waystation.management.core.audit.AuditStore;
 import io.waystation.management.core.metadata.NodeMetadata;
 import io.waystation.management.core.state.KeyValueCache;
-import io.waystation.spi.env.BackgroundExecutor;
-import io.waystation.spi.transport.NodeTransport;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -1,5 +1,12 @@
 package io.waystation.management.service;
 
+import io.waystation.internal.health.ClientPortHealth;
+import io.waystation.internal.health.DiskHealth;
+import io.waystation.internal.site.DisasterRecovery;
+import io.waystation.internal.site.SiteConfigurations;
+import io.waystation.internal.tls.NodeTls;
+import io.waystation.internal.topology.ClusterTopology;
+import io.waystation.internal.transport.NodeTransport;
 import io.waystation.management.ActionContext;
 import io.waystation.management.cluster.plugin.InstalledStrategies;
 import io.waystation.management.core.audit.AuditLog;
@@ -28,13 +35,6 @@ import io.waystation.management.core.state.LocalConsole;
 import io.waystation.management.core.state.LocalSettings;
 import io.waystation.management.security.acl.NodeAccess;
 import io.waystation.spi.cluster.ClusterFeatures;
-import io.waystation.spi.health.ClientPortHealth;
-import io.waystation.spi.health.DiskHealth;
-import io.waystation.spi.site.DisasterRecovery;
-import io.waystation.spi.site.SiteConfigurations;
-import io.waystation.spi.tls.NodeTls;
-import io.waystation.spi.topology.ClusterTopology;
-import io.waystation.spi.transport.NodeTransport;
 
 import org.osgi.framework.BundleContext;
 

@@ -1,7 +1,7 @@
 package io.waystation.management.service;
 
+import io.waystation.internal.alarm.NodeAlarmSource;
 import io.waystation.management.core.state.PeriodicRefresh;
-import io.waystation.spi.alarm.NodeAlarmSource;
 import io.waystation.spi.alarm.ReplicaAlarm;
 
 import org.osgi.service.component.annotations.Activate;

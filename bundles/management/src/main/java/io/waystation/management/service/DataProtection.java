@@ -1,16 +1,16 @@
 package io.waystation.management.service;
 
+import io.waystation.internal.store.BackupAttachments;
+import io.waystation.internal.store.BackupSettings;
+import io.waystation.internal.store.RestoredGroup;
+import io.waystation.internal.store.StagedRestore;
+import io.waystation.internal.transport.NodeTransport;
 import io.waystation.management.core.rpc.NodeCalls;
 import io.waystation.management.core.state.LocalSettings;
 import io.waystation.management.core.state.PeriodicRefresh;
 import io.waystation.management.recovery.site.LinkSetup;
 import io.waystation.management.recovery.transfer.Attachments;
 import io.waystation.management.recovery.transfer.SettingsBackup;
-import io.waystation.spi.store.BackupAttachments;
-import io.waystation.spi.store.BackupSettings;
-import io.waystation.spi.store.RestoredGroup;
-import io.waystation.spi.store.StagedRestore;
-import io.waystation.spi.transport.NodeTransport;
 
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;

@@ -1,12 +1,12 @@
 package io.waystation.management.service;
 
+import io.waystation.internal.transport.ChannelListener;
+import io.waystation.internal.transport.NodeChannel;
+import io.waystation.internal.transport.NodeTransport;
 import io.waystation.management.core.rpc.NodeCalls;
 import io.waystation.management.security.secrets.NodeSecrets;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.alarm.ReplicaAlarm;
-import io.waystation.spi.transport.ChannelListener;
-import io.waystation.spi.transport.NodeChannel;
-import io.waystation.spi.transport.NodeTransport;
 
 import java.nio.ByteBuffer;
 import java.util.List;

@@ -1,5 +1,9 @@
 package io.waystation.management.service;
 
+import io.waystation.internal.cluster.ClusterUpgrade;
+import io.waystation.internal.site.SiteConfigurations;
+import io.waystation.internal.topology.ClusterTopology;
+import io.waystation.internal.transport.NodeTransport;
 import io.waystation.management.Change;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
@@ -44,11 +48,7 @@ import io.waystation.management.security.directory.Directory;
 import io.waystation.management.security.oidc.OpenIdConnect;
 import io.waystation.management.security.secrets.NodeSecrets;
 import io.waystation.spi.cluster.ClusterFeatures;
-import io.waystation.spi.cluster.ClusterUpgrade;
-import io.waystation.spi.site.SiteConfigurations;
 import io.waystation.spi.text.Text;
-import io.waystation.spi.topology.ClusterTopology;
-import io.waystation.spi.transport.NodeTransport;
 
 import org.osgi.framework.BundleContext;
 import org.osgi.service.component.annotations.Activate;

@@ -2,13 +2,13 @@ package io.waystation.management.service;
 
 import io.waystation.controller.KeyValues;
 import io.waystation.controller.admin.MetadataSource.Subscription;
+import io.waystation.internal.file.DurableFiles;
 import io.waystation.management.ManagementException;
 import io.waystation.management.core.metadata.NodeMetadata;
 import io.waystation.management.core.state.Controller;
 import io.waystation.management.core.state.SecretFile;
 import io.waystation.management.lifecycle.upgrade.UpgradeFeature;
 import io.waystation.management.recovery.backup.cluster.ClusterBackupService;
-import io.waystation.spi.file.DurableFiles;
 
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceReference;

@@ -2,13 +2,13 @@ package io.waystation.management.service;
 
 import io.waystation.controller.DocumentType;
 import io.waystation.controller.KeyValues;
+import io.waystation.internal.alarm.NodeAlarmSource;
+import io.waystation.internal.alarm.SharedLimit;
 import io.waystation.management.core.metadata.NodeMetadata;
 import io.waystation.management.core.state.KeyValueCache;
 import io.waystation.management.security.acl.ClientUsers;
 import io.waystation.management.security.quota.StoredQuotas;
-import io.waystation.spi.alarm.NodeAlarmSource;
 import io.waystation.spi.alarm.ReplicaAlarm;
-import io.waystation.spi.alarm.SharedLimit;
 import io.waystation.wire.net.RemotingServer;
 
 import org.osgi.service.component.annotations.Activate;

@@ -1,8 +1,8 @@
 package io.waystation.management.service;
 
+import io.waystation.internal.topology.Topology;
+import io.waystation.internal.transport.NodeTransport;
 import io.waystation.management.core.feature.LocalNode;
-import io.waystation.spi.topology.Topology;
-import io.waystation.spi.transport.NodeTransport;
 
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.InvalidSyntaxException;

@@ -1,9 +1,9 @@
 package io.waystation.management.service;
 
+import io.waystation.internal.access.ClientProtocols;
 import io.waystation.management.core.metadata.NodeMetadata;
 import io.waystation.management.core.state.KeyValueCache;
 import io.waystation.management.core.state.Setting;
-import io.waystation.spi.access.ClientProtocols;
 import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.spi.settings.SettingText;
 

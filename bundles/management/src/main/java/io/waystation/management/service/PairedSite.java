@@ -1,5 +1,8 @@
 package io.waystation.management.service;
 
+import io.waystation.internal.site.DisasterRecovery;
+import io.waystation.internal.site.SharedSettings;
+import io.waystation.internal.site.SiteConfigurations;
 import io.waystation.management.Dynamic;
 import io.waystation.management.core.feature.NodeServices;
 import io.waystation.management.core.state.Controller;
@@ -11,9 +14,6 @@ import io.waystation.management.recovery.transfer.MirroredSections;
 import io.waystation.management.recovery.transfer.PairingScope;
 import io.waystation.management.recovery.transfer.SiteSettings;
 import io.waystation.spi.cluster.ClusterFeatures;
-import io.waystation.spi.site.DisasterRecovery;
-import io.waystation.spi.site.SharedSettings;
-import io.waystation.spi.site.SiteConfigurations;
 
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;

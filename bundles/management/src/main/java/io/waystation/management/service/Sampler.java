@@ -3,6 +3,8 @@ package io.waystation.management.service;
 import static java.util.function.Predicate.not;
 
 import io.waystation.client.WaystationException;
+import io.waystation.internal.env.BackgroundExecutor;
+import io.waystation.internal.tls.NodeTls;
 import io.waystation.management.ManagementException;
 import io.waystation.management.core.connect.BrokerGroup;
 import io.waystation.management.core.connect.Cluster;
@@ -28,8 +30,6 @@ import io.waystation.management.monitoring.metrics.TrafficSamples;
 import io.waystation.management.monitoring.prometheus.Monitoring;
 import io.waystation.management.monitoring.storage.StorageReader;
 import io.waystation.management.recovery.backup.LastBackups;
-import io.waystation.spi.env.BackgroundExecutor;
-import io.waystation.spi.tls.NodeTls;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -1,5 +1,8 @@
 package io.waystation.management.service;
 
+import io.waystation.internal.tls.NodeTls;
+import io.waystation.internal.topology.ClusterTopology;
+import io.waystation.internal.transport.NodeTransport;
 import io.waystation.management.cluster.Nodes;
 import io.waystation.management.cluster.RestartCoordinator;
 import io.waystation.management.cluster.plugin.PluginExtensions;
@@ -26,9 +29,6 @@ import io.waystation.management.monitoring.probe.NodeProbes;
 import io.waystation.management.monitoring.prometheus.Monitoring;
 import io.waystation.management.security.acl.NodeAccess;
 import io.waystation.spi.alarm.ReplicaAlarm;
-import io.waystation.spi.tls.NodeTls;
-import io.waystation.spi.topology.ClusterTopology;
-import io.waystation.spi.transport.NodeTransport;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -1,9 +1,9 @@
 package io.waystation.management.service;
 
+import io.waystation.internal.transport.NodeTransport;
 import io.waystation.management.ManagementException;
 import io.waystation.management.core.rpc.NodeCall;
 import io.waystation.management.core.rpc.NodeCalls;
-import io.waystation.spi.transport.NodeTransport;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -1,5 +1,11 @@
 package io.waystation.management.service;
 
+import io.waystation.internal.site.SiteConfiguration;
+import io.waystation.internal.site.SiteConfigurations;
+import io.waystation.internal.site.SiteGroups;
+import io.waystation.internal.site.SiteMessageHandler;
+import io.waystation.internal.topology.ClusterTopology;
+import io.waystation.internal.transport.NodeTransport;
 import io.waystation.management.Dynamic;
 import io.waystation.management.ManagementException;
 import io.waystation.management.core.auth.Session;
@@ -14,12 +20,6 @@ import io.waystation.management.recovery.site.LocalSite;
 import io.waystation.management.recovery.site.SiteAgent;
 import io.waystation.management.recovery.site.SiteComparison;
 import io.waystation.spi.WaystationException;
-import io.waystation.spi.site.SiteConfiguration;
-import io.waystation.spi.site.SiteConfigurations;
-import io.waystation.spi.site.SiteGroups;
-import io.waystation.spi.site.SiteMessageHandler;
-import io.waystation.spi.topology.ClusterTopology;
-import io.waystation.spi.transport.NodeTransport;
 
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;

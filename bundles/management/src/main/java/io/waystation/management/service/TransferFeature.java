@@ -1,5 +1,8 @@
 package io.waystation.management.service;
 
+import io.waystation.internal.site.SiteConfigurations;
+import io.waystation.internal.topology.ClusterTopology;
+import io.waystation.internal.transport.NodeTransport;
 import io.waystation.management.cluster.plugin.rollout.NodePlugins;
 import io.waystation.management.cluster.plugin.rollout.PluginTransfer;
 import io.waystation.management.cluster.rules.NodeRules;
@@ -17,9 +20,6 @@ import io.waystation.management.recovery.transfer.Attachments;
 import io.waystation.management.recovery.transfer.SettingsBackup;
 import io.waystation.management.recovery.transfer.StateCapture;
 import io.waystation.spi.cluster.ClusterFeatures;
-import io.waystation.spi.site.SiteConfigurations;
-import io.waystation.spi.topology.ClusterTopology;
-import io.waystation.spi.transport.NodeTransport;
 
 import java.nio.file.Path;
 import java.util.List;

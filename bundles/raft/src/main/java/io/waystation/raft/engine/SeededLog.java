@@ -6,6 +6,7 @@ import com.alipay.sofa.jraft.option.RaftOptions;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
 import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotStorage;
 
+import io.waystation.internal.store.GroupStore;
 import io.waystation.raft.RaftGroupOptions;
 import io.waystation.raft.RaftStateMachine;
 import io.waystation.raft.rpc.PeerIds;
@@ -15,7 +16,6 @@ import io.waystation.raft.storage.StoreFrames;
 import io.waystation.spi.Term;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
-import io.waystation.spi.store.GroupStore;
 
 import java.io.IOException;
 import java.util.concurrent.atomic.AtomicReference;

@@ -9,6 +9,7 @@ import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.entity.Task;
 import com.alipay.sofa.jraft.option.RaftOptions;
 
+import io.waystation.internal.transport.NodeTransport;
 import io.waystation.raft.RaftMember;
 import io.waystation.raft.RaftTimes;
 import io.waystation.raft.rpc.GroupChannel;
@@ -19,7 +20,6 @@ import io.waystation.raft.rpc.VoteGate;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
-import io.waystation.spi.transport.NodeTransport;
 
 import org.jspecify.annotations.Nullable;
 

@@ -4,6 +4,8 @@ import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.option.RaftOptions;
 import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotStorage;
 
+import io.waystation.internal.store.GroupStore;
+import io.waystation.internal.transport.NodeTransport;
 import io.waystation.raft.ProposalListener;
 import io.waystation.raft.RaftGroup;
 import io.waystation.raft.RaftGroupOptions;
@@ -22,8 +24,6 @@ import io.waystation.spi.Term;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
 import io.waystation.spi.log.MessageLog;
-import io.waystation.spi.store.GroupStore;
-import io.waystation.spi.transport.NodeTransport;
 
 import org.jspecify.annotations.Nullable;
 

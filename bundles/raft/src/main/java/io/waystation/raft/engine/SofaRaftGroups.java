@@ -1,5 +1,8 @@
 package io.waystation.raft.engine;
 
+import io.waystation.internal.store.GroupStore;
+import io.waystation.internal.store.GroupStoreProvider;
+import io.waystation.internal.transport.NodeTransport;
 import io.waystation.raft.RaftGroup;
 import io.waystation.raft.RaftGroupOptions;
 import io.waystation.raft.RaftGroups;
@@ -16,9 +19,6 @@ import io.waystation.spi.Term;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
 import io.waystation.spi.log.MessageLog;
-import io.waystation.spi.store.GroupStore;
-import io.waystation.spi.store.GroupStoreProvider;
-import io.waystation.spi.transport.NodeTransport;
 
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;

@@ -13,6 +13,8 @@ import com.alipay.sofa.jraft.error.RaftException;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotReader;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
 
+import io.waystation.internal.replication.AdoptedLog;
+import io.waystation.internal.transport.NodeTransport;
 import io.waystation.raft.RaftLog;
 import io.waystation.raft.RaftLogListener;
 import io.waystation.raft.RaftLogOptions;
@@ -34,8 +36,6 @@ import io.waystation.spi.WaystationException.Category;
 import io.waystation.spi.log.BatchRecord;
 import io.waystation.spi.log.LogBounds;
 import io.waystation.spi.log.MessageLog;
-import io.waystation.spi.replication.AdoptedLog;
-import io.waystation.spi.transport.NodeTransport;
 
 import org.jspecify.annotations.Nullable;
 

@@ -10,14 +10,14 @@ import com.alipay.sofa.jraft.error.RaftException;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotReader;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
 
+import io.waystation.internal.cluster.NewerFormatException;
+import io.waystation.internal.file.DurableFiles;
 import io.waystation.raft.RaftStateMachine;
 import io.waystation.raft.rpc.PeerIds;
 import io.waystation.raft.storage.StoreFrames;
-import io.waystation.spi.NewerFormatException;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
-import io.waystation.spi.file.DurableFiles;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

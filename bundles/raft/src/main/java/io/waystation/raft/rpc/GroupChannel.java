@@ -12,11 +12,11 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.alipay.sofa.jraft.util.ThreadId;
 import com.google.protobuf.Message;
 
+import io.waystation.internal.transport.ChannelListener;
+import io.waystation.internal.transport.NodeChannel;
+import io.waystation.internal.transport.NodeTransport;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.WaystationException;
-import io.waystation.spi.transport.ChannelListener;
-import io.waystation.spi.transport.NodeChannel;
-import io.waystation.spi.transport.NodeTransport;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

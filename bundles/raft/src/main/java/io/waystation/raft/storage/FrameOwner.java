@@ -2,8 +2,8 @@ package io.waystation.raft.storage;
 
 import com.alipay.sofa.jraft.entity.LogEntry;
 
+import io.waystation.internal.store.StoreDamagedException;
 import io.waystation.spi.log.LogFrame;
-import io.waystation.spi.store.StoreDamagedException;
 
 import org.jspecify.annotations.Nullable;
 

@@ -8,9 +8,9 @@ import com.alipay.sofa.jraft.error.RaftException;
 import com.alipay.sofa.jraft.option.RaftMetaStorageOptions;
 import com.alipay.sofa.jraft.storage.RaftMetaStorage;
 
+import io.waystation.internal.replication.AdoptedLog;
 import io.waystation.spi.Term;
 import io.waystation.spi.log.LogMeta;
-import io.waystation.spi.replication.AdoptedLog;
 
 import org.jspecify.annotations.Nullable;
 

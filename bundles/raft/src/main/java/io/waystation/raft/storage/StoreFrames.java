@@ -2,12 +2,12 @@ package io.waystation.raft.storage;
 
 import com.alipay.sofa.jraft.entity.LogEntry;
 
+import io.waystation.internal.store.GroupStore;
+import io.waystation.internal.store.StateChanges;
 import io.waystation.spi.log.BatchRecord;
 import io.waystation.spi.log.FrameKind;
 import io.waystation.spi.log.LogBounds;
 import io.waystation.spi.log.LogFrame;
-import io.waystation.spi.store.GroupStore;
-import io.waystation.spi.store.StateChanges;
 
 import org.jspecify.annotations.Nullable;
 

@@ -2,10 +2,10 @@ package io.waystation.raft.storage;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.waystation.internal.store.GroupStore;
 import io.waystation.raft.SmallStores;
 import io.waystation.spi.Term;
 import io.waystation.spi.log.LogMeta;
-import io.waystation.spi.store.GroupStore;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

@@ -12,11 +12,11 @@ import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.option.LogStorageOptions;
 
+import io.waystation.internal.store.GroupStore;
 import io.waystation.raft.SmallStores;
 import io.waystation.spi.log.BatchBuilder;
 import io.waystation.spi.log.BatchRecord;
 import io.waystation.spi.log.EntryKind;
-import io.waystation.spi.store.GroupStore;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;

@@ -11,7 +11,7 @@ public interface NodeClock {
 
     /** Returns a clock that reads this machine's wall-clock and monotonic time. */
     static NodeClock machine() {
-        return ThreadEnvironment.MACHINE_CLOCK;
+        return MachineClock.INSTANCE;
     }
 
     /**

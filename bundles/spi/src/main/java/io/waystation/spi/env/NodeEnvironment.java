@@ -28,7 +28,7 @@ public interface NodeEnvironment {
 
     /**
      * Creates an executor for occasional work, which the caller must close. It has no thread of its
-     * own, and its tasks may block; see {@link BackgroundExecutor}.
+     * own, and its tasks may block.
      *
      * @param name the thread name while a task runs
      * @param tasksMax the queue capacity

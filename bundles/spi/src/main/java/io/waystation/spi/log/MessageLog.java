@@ -17,7 +17,7 @@ import java.util.stream.LongStream;
  * read. Methods may block on disk I/O. After a {@code FATAL} error the disk state is unknown and
  * the replica must stop.
  *
- * <p>Frames that have been {@linkplain io.waystation.spi.store.GroupStore#apply applied} to the
+ * <p>Frames that have been applied to the
  * store are committed, and suffix truncation never removes them.
  */
 @ProviderType

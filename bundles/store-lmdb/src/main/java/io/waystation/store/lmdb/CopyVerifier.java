@@ -1,11 +1,11 @@
 package io.waystation.store.lmdb;
 
+import io.waystation.internal.store.GroupStore;
+import io.waystation.internal.store.StoreDamage;
+import io.waystation.internal.store.StoreDamagedException;
+import io.waystation.internal.store.StoreScrub;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
-import io.waystation.spi.store.GroupStore;
-import io.waystation.spi.store.StoreDamage;
-import io.waystation.spi.store.StoreDamagedException;
-import io.waystation.spi.store.StoreScrub;
 
 import org.jspecify.annotations.Nullable;
 

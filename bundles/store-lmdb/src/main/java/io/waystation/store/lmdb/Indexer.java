@@ -1,10 +1,10 @@
 package io.waystation.store.lmdb;
 
+import io.waystation.internal.store.StateChanges;
 import io.waystation.spi.Check;
 import io.waystation.spi.log.BatchRecord;
 import io.waystation.spi.log.EntryKind;
 import io.waystation.spi.log.MessageEntry;
-import io.waystation.spi.store.StateChanges;
 import io.waystation.store.lmdb.index.FirstOffsets;
 import io.waystation.store.lmdb.index.KeyList;
 import io.waystation.store.lmdb.index.LogGaps;

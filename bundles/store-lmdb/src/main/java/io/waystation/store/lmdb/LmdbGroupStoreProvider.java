@@ -1,10 +1,10 @@
 package io.waystation.store.lmdb;
 
+import io.waystation.internal.store.GroupStore;
+import io.waystation.internal.store.GroupStoreProvider;
+import io.waystation.internal.store.SnapshotAssembly;
+import io.waystation.internal.store.SnapshotLog;
 import io.waystation.spi.GroupName;
-import io.waystation.spi.store.GroupStore;
-import io.waystation.spi.store.GroupStoreProvider;
-import io.waystation.spi.store.SnapshotAssembly;
-import io.waystation.spi.store.SnapshotLog;
 import io.waystation.store.lmdb.assembly.LogAssembly;
 import io.waystation.store.lmdb.assembly.StoredLog;
 

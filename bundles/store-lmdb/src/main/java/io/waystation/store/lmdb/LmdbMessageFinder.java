@@ -1,11 +1,11 @@
 package io.waystation.store.lmdb;
 
+import io.waystation.internal.store.EntryReader;
+import io.waystation.internal.store.MessageFinder;
+import io.waystation.internal.store.MessageSink;
 import io.waystation.spi.log.BatchRecord;
 import io.waystation.spi.log.EntryKind;
 import io.waystation.spi.log.MessageEntry;
-import io.waystation.spi.store.EntryReader;
-import io.waystation.spi.store.MessageFinder;
-import io.waystation.spi.store.MessageSink;
 import io.waystation.store.lmdb.index.KeyList;
 import io.waystation.store.lmdb.segment.Segment;
 import io.waystation.store.lmdb.segment.SegmentView;

@@ -1,11 +1,11 @@
 package io.waystation.store.lmdb;
 
+import io.waystation.internal.store.MessageSink;
+import io.waystation.internal.store.QueueIndex;
+import io.waystation.internal.store.StoreDamagedException;
 import io.waystation.spi.Check;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.log.MessageEntry;
-import io.waystation.spi.store.MessageSink;
-import io.waystation.spi.store.QueueIndex;
-import io.waystation.spi.store.StoreDamagedException;
 import io.waystation.store.lmdb.index.QueueRun;
 import io.waystation.store.lmdb.index.Run;
 import io.waystation.store.lmdb.segment.Segment;

@@ -1,10 +1,10 @@
 package io.waystation.store.lmdb;
 
+import io.waystation.internal.store.StoreDamagedException;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.log.BatchRecord;
 import io.waystation.spi.log.EntryKind;
 import io.waystation.spi.log.LogFrame;
-import io.waystation.spi.store.StoreDamagedException;
 import io.waystation.store.lmdb.segment.Segment;
 import io.waystation.store.lmdb.segment.SegmentView;
 import io.waystation.store.lmdb.segment.SegmentView.Chunk;

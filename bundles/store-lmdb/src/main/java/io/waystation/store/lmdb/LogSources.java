@@ -1,7 +1,7 @@
 package io.waystation.store.lmdb;
 
+import io.waystation.internal.store.StoreDamagedException;
 import io.waystation.spi.log.LogFrame;
-import io.waystation.spi.store.StoreDamagedException;
 import io.waystation.store.lmdb.env.StoreHealth;
 import io.waystation.store.lmdb.index.LogGaps;
 import io.waystation.store.lmdb.index.StoreProgress;

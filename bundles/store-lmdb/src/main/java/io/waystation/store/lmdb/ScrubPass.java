@@ -1,8 +1,8 @@
 package io.waystation.store.lmdb;
 
-import io.waystation.spi.store.StoreDamage;
-import io.waystation.spi.store.StoreDamagedException;
-import io.waystation.spi.store.StoreScrub;
+import io.waystation.internal.store.StoreDamage;
+import io.waystation.internal.store.StoreDamagedException;
+import io.waystation.internal.store.StoreScrub;
 import io.waystation.store.lmdb.env.StoreHealth;
 import io.waystation.store.lmdb.segment.Segment;
 import io.waystation.store.lmdb.segment.SegmentScrub;

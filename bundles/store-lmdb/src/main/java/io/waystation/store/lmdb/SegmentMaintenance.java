@@ -1,7 +1,7 @@
 package io.waystation.store.lmdb;
 
+import io.waystation.internal.store.StoreDamagedException;
 import io.waystation.spi.WaystationException;
-import io.waystation.spi.store.StoreDamagedException;
 import io.waystation.store.lmdb.segment.Segment;
 import io.waystation.store.lmdb.segment.Segments;
 

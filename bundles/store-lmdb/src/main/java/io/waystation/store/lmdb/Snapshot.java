@@ -1,8 +1,8 @@
 package io.waystation.store.lmdb;
 
+import io.waystation.internal.file.DurableFiles;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
-import io.waystation.spi.file.DurableFiles;
 import io.waystation.store.lmdb.env.Directories;
 import io.waystation.store.lmdb.segment.Segments;
 import io.waystation.store.lmdb.state.StateEnvironment;

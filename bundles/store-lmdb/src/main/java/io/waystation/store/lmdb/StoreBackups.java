@@ -1,13 +1,13 @@
 package io.waystation.store.lmdb;
 
+import io.waystation.internal.store.BackupOrigin;
+import io.waystation.internal.store.BackupProgress;
+import io.waystation.internal.store.BackupSink;
+import io.waystation.internal.store.BackupSummary;
+import io.waystation.internal.store.StoreScrub;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
 import io.waystation.spi.log.MessageLog;
-import io.waystation.spi.store.BackupOrigin;
-import io.waystation.spi.store.BackupProgress;
-import io.waystation.spi.store.BackupSink;
-import io.waystation.spi.store.BackupSummary;
-import io.waystation.spi.store.StoreScrub;
 import io.waystation.store.lmdb.backup.BackupBase;
 import io.waystation.store.lmdb.backup.BackupStream;
 import io.waystation.store.lmdb.backup.BackupWriter;

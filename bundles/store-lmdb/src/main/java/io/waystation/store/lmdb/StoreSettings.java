@@ -1,6 +1,6 @@
 package io.waystation.store.lmdb;
 
-import io.waystation.spi.settings.catalog.SettingsCatalog;
+import io.waystation.internal.settings.catalog.SettingsCatalog;
 import io.waystation.store.lmdb.env.Directories;
 import io.waystation.store.lmdb.journal.JournalSettings;
 

@@ -5,13 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.waystation.internal.store.BackupOrigin;
+import io.waystation.internal.store.BackupSettings;
+import io.waystation.internal.store.GroupStore;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.log.MessageEntry;
-import io.waystation.spi.store.BackupOrigin;
-import io.waystation.spi.store.BackupSettings;
-import io.waystation.spi.store.GroupStore;
 import io.waystation.store.lmdb.backup.Backup;
 import io.waystation.store.lmdb.backup.BackupSet;
 import io.waystation.store.lmdb.backup.LmdbBackupArchive;

@@ -3,10 +3,10 @@ package io.waystation.store.lmdb;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.waystation.internal.store.GroupStore;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.log.LogFrame;
 import io.waystation.spi.log.MessageEntry;
-import io.waystation.spi.store.GroupStore;
 import io.waystation.store.lmdb.powercut.JavaCommand;
 
 import org.junit.jupiter.api.Tag;

@@ -3,11 +3,11 @@ package io.waystation.store.lmdb;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
+import io.waystation.internal.store.QueueIndex;
+import io.waystation.internal.store.QueueIndex.Hole;
+import io.waystation.internal.store.QueueIndex.Limits;
+import io.waystation.internal.store.QueueIndex.QueueRead;
 import io.waystation.spi.log.MessageEntry;
-import io.waystation.spi.store.QueueIndex;
-import io.waystation.spi.store.QueueIndex.Hole;
-import io.waystation.spi.store.QueueIndex.Limits;
-import io.waystation.spi.store.QueueIndex.QueueRead;
 
 import org.junit.jupiter.api.Test;
 

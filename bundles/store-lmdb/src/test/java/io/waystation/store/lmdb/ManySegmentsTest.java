@@ -3,9 +3,9 @@ package io.waystation.store.lmdb;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.waystation.internal.store.QueueIndex;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.log.MessageEntry;
-import io.waystation.spi.store.QueueIndex;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;

@@ -1,11 +1,11 @@
 package io.waystation.store.lmdb;
 
+import io.waystation.internal.store.GroupStore;
 import io.waystation.spi.log.BatchRecord;
 import io.waystation.spi.log.FrameKind;
 import io.waystation.spi.log.LogBounds;
 import io.waystation.spi.log.LogFrame;
 import io.waystation.spi.log.MessageEntry;
-import io.waystation.spi.store.GroupStore;
 import io.waystation.store.lmdb.PowerCutScript.Entry;
 import io.waystation.store.lmdb.PowerCutScript.Message;
 

@@ -1,10 +1,10 @@
 package io.waystation.store.lmdb;
 
+import io.waystation.internal.store.GroupStore;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
 import io.waystation.spi.log.LogFrame;
-import io.waystation.spi.store.GroupStore;
 import io.waystation.store.lmdb.PowerCutScript.Entry;
 
 import java.io.IOException;

@@ -4,11 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.waystation.internal.store.GroupStore;
+import io.waystation.internal.store.QueueIndex;
 import io.waystation.spi.log.FrameKind;
 import io.waystation.spi.log.LogBounds;
 import io.waystation.spi.log.MessageEntry;
-import io.waystation.spi.store.GroupStore;
-import io.waystation.spi.store.QueueIndex;
 import io.waystation.store.lmdb.env.Directories;
 
 import org.junit.jupiter.api.Tag;

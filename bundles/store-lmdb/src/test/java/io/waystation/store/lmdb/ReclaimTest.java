@@ -9,13 +9,13 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.waystation.internal.store.GroupStore;
+import io.waystation.internal.store.PinLists;
+import io.waystation.internal.store.QueueIndex;
+import io.waystation.internal.store.StoreDamagedException;
+import io.waystation.internal.store.StoreScrub;
 import io.waystation.spi.log.BatchRecord;
 import io.waystation.spi.log.MessageEntry;
-import io.waystation.spi.store.GroupStore;
-import io.waystation.spi.store.PinLists;
-import io.waystation.spi.store.QueueIndex;
-import io.waystation.spi.store.StoreDamagedException;
-import io.waystation.spi.store.StoreScrub;
 import io.waystation.store.lmdb.env.Directories;
 import io.waystation.store.lmdb.env.StoreHealth;
 import io.waystation.store.lmdb.segment.SegmentRow;

@@ -3,9 +3,9 @@ package io.waystation.store.lmdb;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.waystation.internal.store.GroupStore;
+import io.waystation.internal.store.StoreScrub;
 import io.waystation.spi.GroupName;
-import io.waystation.spi.store.GroupStore;
-import io.waystation.spi.store.StoreScrub;
 
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

@@ -3,11 +3,11 @@ package io.waystation.store.lmdb;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.waystation.internal.store.GroupStore;
+import io.waystation.internal.store.MessageFinder;
+import io.waystation.internal.store.QueueIndex;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.log.MessageEntry;
-import io.waystation.spi.store.GroupStore;
-import io.waystation.spi.store.MessageFinder;
-import io.waystation.spi.store.QueueIndex;
 import io.waystation.store.lmdb.segment.Segment;
 
 import org.junit.jupiter.api.Test;

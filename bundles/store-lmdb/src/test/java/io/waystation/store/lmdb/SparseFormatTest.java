@@ -2,9 +2,9 @@ package io.waystation.store.lmdb;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.waystation.internal.store.StateChanges;
 import io.waystation.spi.log.BatchBuilder;
 import io.waystation.spi.log.MessageEntry;
-import io.waystation.spi.store.StateChanges;
 import io.waystation.store.lmdb.env.Environment;
 import io.waystation.store.lmdb.env.PageGuard;
 import io.waystation.store.lmdb.env.ReadView;

@@ -4,11 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.waystation.internal.store.GroupStore;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.log.BatchRecord;
 import io.waystation.spi.log.LogFrame;
 import io.waystation.spi.log.MessageEntry;
-import io.waystation.spi.store.GroupStore;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

@@ -1,5 +1,7 @@
 package io.waystation.store.lmdb;
 
+import io.waystation.internal.store.GroupStore;
+import io.waystation.internal.store.StateChanges;
 import io.waystation.spi.Term;
 import io.waystation.spi.log.BatchBuilder;
 import io.waystation.spi.log.BatchRecord;
@@ -8,8 +10,6 @@ import io.waystation.spi.log.FrameKind;
 import io.waystation.spi.log.LogBounds;
 import io.waystation.spi.log.LogFrame;
 import io.waystation.spi.log.MessageEntry;
-import io.waystation.spi.store.GroupStore;
-import io.waystation.spi.store.StateChanges;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

@@ -1,11 +1,11 @@
 package io.waystation.store.lmdb;
 
+import io.waystation.internal.store.GroupStore;
+import io.waystation.internal.store.QueueIndex;
+import io.waystation.internal.store.QueueIndex.Limits;
+import io.waystation.internal.store.QueueIndex.QueueRead;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.log.MessageEntry;
-import io.waystation.spi.store.GroupStore;
-import io.waystation.spi.store.QueueIndex;
-import io.waystation.spi.store.QueueIndex.Limits;
-import io.waystation.spi.store.QueueIndex.QueueRead;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

@@ -1,10 +1,10 @@
 package io.waystation.store.lmdb;
 
+import io.waystation.internal.store.GroupStore;
+import io.waystation.internal.store.QueueIndex;
+import io.waystation.internal.store.QueueIndex.Limits;
+import io.waystation.internal.store.QueueIndex.QueueRead;
 import io.waystation.spi.log.EntryKind;
-import io.waystation.spi.store.GroupStore;
-import io.waystation.spi.store.QueueIndex;
-import io.waystation.spi.store.QueueIndex.Limits;
-import io.waystation.spi.store.QueueIndex.QueueRead;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,10 +1,10 @@
 package io.waystation.transport.features;
 
+import io.waystation.internal.cluster.UpgradeStatus;
+import io.waystation.internal.cluster.UpgradeStatus.NodeLevels;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.cluster.ClusterId;
 import io.waystation.spi.cluster.FeatureLevel;
-import io.waystation.spi.cluster.UpgradeStatus;
-import io.waystation.spi.cluster.UpgradeStatus.NodeLevels;
 import io.waystation.spi.text.Text;
 import io.waystation.transport.features.FeatureState.Stage;
 

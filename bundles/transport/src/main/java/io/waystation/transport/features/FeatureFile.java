@@ -1,11 +1,11 @@
 package io.waystation.transport.features;
 
+import io.waystation.internal.file.DurableFiles;
+import io.waystation.internal.store.StagedRestore;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
 import io.waystation.spi.cluster.ClusterId;
 import io.waystation.spi.cluster.FeatureLevel;
-import io.waystation.spi.file.DurableFiles;
-import io.waystation.spi.store.StagedRestore;
 
 import java.io.IOException;
 import java.nio.charset.CharacterCodingException;

@@ -1,12 +1,12 @@
 package io.waystation.transport.features;
 
+import io.waystation.internal.file.DurableFiles;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.alarm.ReplicaAlarm;
 import io.waystation.spi.alarm.ReplicaAlarms;
 import io.waystation.spi.cluster.ClusterId;
 import io.waystation.spi.cluster.FeatureLevel;
-import io.waystation.spi.file.DurableFiles;
 import io.waystation.transport.features.FeatureState.Stage;
 
 import org.jspecify.annotations.Nullable;

@@ -1,5 +1,8 @@
 package io.waystation.transport.features;
 
+import io.waystation.internal.cluster.ClusterUpgrade;
+import io.waystation.internal.cluster.UpgradeStatus;
+import io.waystation.internal.transport.NodeTransport;
 import io.waystation.spi.Check;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.WaystationException;
@@ -7,12 +10,9 @@ import io.waystation.spi.WaystationException.Category;
 import io.waystation.spi.alarm.ReplicaAlarms;
 import io.waystation.spi.cluster.ClusterFeatures;
 import io.waystation.spi.cluster.ClusterId;
-import io.waystation.spi.cluster.ClusterUpgrade;
 import io.waystation.spi.cluster.FeatureLevel;
-import io.waystation.spi.cluster.UpgradeStatus;
 import io.waystation.spi.env.NodeEnvironment;
 import io.waystation.spi.text.Text;
-import io.waystation.spi.transport.NodeTransport;
 import io.waystation.transport.features.FeatureState.Stage;
 
 import org.jspecify.annotations.Nullable;

@@ -1,12 +1,12 @@
 package io.waystation.transport.health;
 
+import io.waystation.internal.alarm.NodeAlarmSource;
+import io.waystation.internal.health.ClientPortHealth;
+import io.waystation.internal.health.DiskHealth;
+import io.waystation.internal.health.DiskUser;
+import io.waystation.internal.transport.NodeTransport;
 import io.waystation.spi.NodeId;
-import io.waystation.spi.alarm.NodeAlarmSource;
 import io.waystation.spi.alarm.ReplicaAlarm;
-import io.waystation.spi.health.ClientPortHealth;
-import io.waystation.spi.health.DiskHealth;
-import io.waystation.spi.health.DiskUser;
-import io.waystation.spi.transport.NodeTransport;
 
 import org.jspecify.annotations.Nullable;
 import org.osgi.service.component.annotations.Activate;

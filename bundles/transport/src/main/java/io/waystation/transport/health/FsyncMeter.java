@@ -1,6 +1,6 @@
 package io.waystation.transport.health;
 
-import io.waystation.spi.health.FsyncProgress;
+import io.waystation.internal.health.FsyncProgress;
 
 import java.util.concurrent.TimeUnit;
 

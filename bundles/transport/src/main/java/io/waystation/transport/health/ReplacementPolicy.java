@@ -1,10 +1,10 @@
 package io.waystation.transport.health;
 
+import io.waystation.internal.health.ClientPortHealth;
+import io.waystation.internal.health.DiskUser;
+import io.waystation.internal.health.WatchedReplica;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
-import io.waystation.spi.health.ClientPortHealth;
-import io.waystation.spi.health.DiskUser;
-import io.waystation.spi.health.WatchedReplica;
 import io.waystation.spi.mastership.MasterFault;
 
 import org.slf4j.Logger;

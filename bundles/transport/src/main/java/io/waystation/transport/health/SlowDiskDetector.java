@@ -1,8 +1,8 @@
 package io.waystation.transport.health;
 
+import io.waystation.internal.health.FsyncProgress;
+import io.waystation.internal.health.WatchedReplica;
 import io.waystation.spi.GroupName;
-import io.waystation.spi.health.FsyncProgress;
-import io.waystation.spi.health.WatchedReplica;
 import io.waystation.transport.health.DiskSpeed.State;
 
 import java.util.Arrays;

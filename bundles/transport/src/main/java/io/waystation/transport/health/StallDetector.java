@@ -1,8 +1,8 @@
 package io.waystation.transport.health;
 
+import io.waystation.internal.health.DiskActivity;
+import io.waystation.internal.health.DiskUser;
 import io.waystation.spi.env.SerialExecutor;
-import io.waystation.spi.health.DiskActivity;
-import io.waystation.spi.health.DiskUser;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,17 +1,17 @@
 package io.waystation.transport.tls;
 
+import io.waystation.internal.tls.CertificateInfo;
+import io.waystation.internal.tls.Pem;
+import io.waystation.internal.tls.TlsAdmin;
+import io.waystation.internal.tls.TlsIdentity;
+import io.waystation.internal.tls.TlsPolicy;
+import io.waystation.internal.tls.TlsStatus;
+import io.waystation.internal.transport.NodeTransport;
 import io.waystation.spi.Check;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.cluster.ClusterFeatures;
 import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.spi.text.Text;
-import io.waystation.spi.tls.CertificateInfo;
-import io.waystation.spi.tls.Pem;
-import io.waystation.spi.tls.TlsAdmin;
-import io.waystation.spi.tls.TlsIdentity;
-import io.waystation.spi.tls.TlsPolicy;
-import io.waystation.spi.tls.TlsStatus;
-import io.waystation.spi.transport.NodeTransport;
 
 import org.jspecify.annotations.Nullable;
 

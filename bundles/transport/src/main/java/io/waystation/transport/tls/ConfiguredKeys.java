@@ -1,10 +1,10 @@
 package io.waystation.transport.tls;
 
+import io.waystation.internal.tls.TlsContexts;
+import io.waystation.internal.tls.TlsFiles;
+import io.waystation.internal.tls.TlsIdentity;
 import io.waystation.spi.Check;
 import io.waystation.spi.WaystationException;
-import io.waystation.spi.tls.TlsContexts;
-import io.waystation.spi.tls.TlsFiles;
-import io.waystation.spi.tls.TlsIdentity;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,8 +1,8 @@
 package io.waystation.transport.tls;
 
-import io.waystation.spi.secret.KeyRing;
-import io.waystation.spi.secret.SecretsKey;
-import io.waystation.spi.tls.TlsPolicy;
+import io.waystation.internal.secret.KeyRing;
+import io.waystation.internal.secret.SecretsKey;
+import io.waystation.internal.tls.TlsPolicy;
 
 import java.util.Optional;
 import java.util.stream.Collectors;

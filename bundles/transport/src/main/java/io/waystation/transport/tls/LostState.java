@@ -1,10 +1,10 @@
 package io.waystation.transport.tls;
 
+import io.waystation.internal.file.DurableFiles;
+import io.waystation.internal.file.Marker;
+import io.waystation.internal.store.StagedRestore;
+import io.waystation.internal.tls.TlsPolicy;
 import io.waystation.spi.WaystationException;
-import io.waystation.spi.file.DurableFiles;
-import io.waystation.spi.file.Marker;
-import io.waystation.spi.store.StagedRestore;
-import io.waystation.spi.tls.TlsPolicy;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,11 +1,11 @@
 package io.waystation.transport.tls;
 
+import io.waystation.internal.tls.CertificateIssuer;
+import io.waystation.internal.tls.NameConstraints;
+import io.waystation.internal.tls.ServerCertificates;
+import io.waystation.internal.tls.TlsIdentity;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.text.Text;
-import io.waystation.spi.tls.CertificateIssuer;
-import io.waystation.spi.tls.NameConstraints;
-import io.waystation.spi.tls.ServerCertificates;
-import io.waystation.spi.tls.TlsIdentity;
 
 import java.util.Collection;
 import java.util.List;

@@ -1,11 +1,11 @@
 package io.waystation.transport.tls;
 
+import io.waystation.internal.tls.CertificateInfo;
+import io.waystation.internal.tls.Pem;
+import io.waystation.internal.tls.RouteEncryption;
+import io.waystation.internal.tls.TlsPolicy;
+import io.waystation.internal.tls.TlsStatus;
 import io.waystation.spi.NodeId;
-import io.waystation.spi.tls.CertificateInfo;
-import io.waystation.spi.tls.Pem;
-import io.waystation.spi.tls.RouteEncryption;
-import io.waystation.spi.tls.TlsPolicy;
-import io.waystation.spi.tls.TlsStatus;
 
 import java.security.cert.X509Certificate;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.waystation.transport.tls;
 
 import io.netty.handler.ssl.SslHandler;
-import io.waystation.spi.tls.NodeTls;
-import io.waystation.spi.tls.TlsContexts;
+import io.waystation.internal.tls.NodeTls;
+import io.waystation.internal.tls.TlsContexts;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,9 +1,9 @@
 package io.waystation.transport.tls;
 
+import io.waystation.internal.tls.Pem;
+import io.waystation.internal.tls.TlsIdentity;
+import io.waystation.internal.tls.TlsPolicy;
 import io.waystation.spi.Check;
-import io.waystation.spi.tls.Pem;
-import io.waystation.spi.tls.TlsIdentity;
-import io.waystation.spi.tls.TlsPolicy;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,13 +1,13 @@
 package io.waystation.transport.tls;
 
+import io.waystation.internal.file.DurableFiles;
+import io.waystation.internal.secret.KeyRing;
+import io.waystation.internal.tls.CertificateIssuer;
+import io.waystation.internal.tls.ServerCertificates;
+import io.waystation.internal.tls.TlsIdentity;
+import io.waystation.internal.tls.TlsPolicy;
 import io.waystation.spi.WaystationException;
-import io.waystation.spi.file.DurableFiles;
-import io.waystation.spi.secret.KeyRing;
 import io.waystation.spi.text.Text;
-import io.waystation.spi.tls.CertificateIssuer;
-import io.waystation.spi.tls.ServerCertificates;
-import io.waystation.spi.tls.TlsIdentity;
-import io.waystation.spi.tls.TlsPolicy;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

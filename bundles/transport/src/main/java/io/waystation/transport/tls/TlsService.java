@@ -1,22 +1,22 @@
 package io.waystation.transport.tls;
 
+import io.waystation.internal.env.BackgroundExecutor;
+import io.waystation.internal.file.Marker;
+import io.waystation.internal.tls.NodeTls;
+import io.waystation.internal.tls.Pem;
+import io.waystation.internal.tls.RouteEncryption;
+import io.waystation.internal.tls.TlsAdmin;
+import io.waystation.internal.tls.TlsContexts;
+import io.waystation.internal.tls.TlsFiles;
+import io.waystation.internal.tls.TlsIdentity;
+import io.waystation.internal.tls.TlsPolicy;
+import io.waystation.internal.transport.NodeTransport;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.alarm.ReplicaAlarm;
 import io.waystation.spi.cluster.ClusterFeatures;
 import io.waystation.spi.cluster.FeatureLevel;
-import io.waystation.spi.env.BackgroundExecutor;
-import io.waystation.spi.file.Marker;
 import io.waystation.spi.text.Text;
-import io.waystation.spi.tls.NodeTls;
-import io.waystation.spi.tls.Pem;
-import io.waystation.spi.tls.RouteEncryption;
-import io.waystation.spi.tls.TlsAdmin;
-import io.waystation.spi.tls.TlsContexts;
-import io.waystation.spi.tls.TlsFiles;
-import io.waystation.spi.tls.TlsIdentity;
-import io.waystation.spi.tls.TlsPolicy;
-import io.waystation.spi.transport.NodeTransport;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

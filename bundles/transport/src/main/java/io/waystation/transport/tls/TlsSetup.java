@@ -1,8 +1,8 @@
 package io.waystation.transport.tls;
 
+import io.waystation.internal.tls.TlsFiles;
+import io.waystation.internal.tls.TlsPolicy;
 import io.waystation.spi.NodeId;
-import io.waystation.spi.tls.TlsFiles;
-import io.waystation.spi.tls.TlsPolicy;
 
 import org.jspecify.annotations.Nullable;
 

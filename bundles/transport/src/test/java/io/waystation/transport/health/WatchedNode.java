@@ -1,19 +1,19 @@
 package io.waystation.transport.health;
 
+import io.waystation.internal.health.ClientPortHealth;
+import io.waystation.internal.health.DiskActivity;
+import io.waystation.internal.health.DiskUser;
+import io.waystation.internal.health.FsyncProgress;
+import io.waystation.internal.health.WatchedReplica;
+import io.waystation.internal.transport.ChannelListener;
+import io.waystation.internal.transport.NodeChannel;
+import io.waystation.internal.transport.NodeTransport;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.alarm.ReplicaAlarm;
 import io.waystation.spi.env.NodeClock;
 import io.waystation.spi.env.SerialExecutor;
-import io.waystation.spi.health.ClientPortHealth;
-import io.waystation.spi.health.DiskActivity;
-import io.waystation.spi.health.DiskUser;
-import io.waystation.spi.health.FsyncProgress;
-import io.waystation.spi.health.WatchedReplica;
 import io.waystation.spi.mastership.MasterFault;
-import io.waystation.spi.transport.ChannelListener;
-import io.waystation.spi.transport.NodeChannel;
-import io.waystation.spi.transport.NodeTransport;
 
 import java.nio.ByteBuffer;
 import java.util.List;

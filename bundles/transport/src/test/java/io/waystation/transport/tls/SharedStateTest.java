@@ -2,8 +2,8 @@ package io.waystation.transport.tls;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.waystation.spi.tls.TlsIdentity;
-import io.waystation.spi.tls.TlsPolicy;
+import io.waystation.internal.tls.TlsIdentity;
+import io.waystation.internal.tls.TlsPolicy;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

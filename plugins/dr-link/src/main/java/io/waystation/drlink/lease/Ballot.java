@@ -1,7 +1,7 @@
 package io.waystation.drlink.lease;
 
+import io.waystation.internal.site.SiteEpoch;
 import io.waystation.spi.Check;
-import io.waystation.spi.site.SiteEpoch;
 
 import java.util.concurrent.TimeUnit;
 

@@ -1,10 +1,10 @@
 package io.waystation.drlink.lease;
 
+import io.waystation.internal.file.DurableFiles;
 import io.waystation.spi.Check;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
-import io.waystation.spi.file.DurableFiles;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

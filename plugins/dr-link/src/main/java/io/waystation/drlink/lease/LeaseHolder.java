@@ -1,7 +1,7 @@
 package io.waystation.drlink.lease;
 
-import io.waystation.spi.site.SiteAuthority;
-import io.waystation.spi.site.SiteEpoch;
+import io.waystation.internal.site.SiteAuthority;
+import io.waystation.internal.site.SiteEpoch;
 
 import org.jspecify.annotations.Nullable;
 

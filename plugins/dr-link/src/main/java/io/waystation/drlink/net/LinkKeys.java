@@ -1,10 +1,10 @@
 package io.waystation.drlink.net;
 
+import io.waystation.internal.site.SiteKeys;
+import io.waystation.internal.tls.TlsContexts;
+import io.waystation.internal.tls.TlsFiles;
+import io.waystation.internal.tls.TlsIdentity;
 import io.waystation.spi.WaystationException;
-import io.waystation.spi.site.SiteKeys;
-import io.waystation.spi.tls.TlsContexts;
-import io.waystation.spi.tls.TlsFiles;
-import io.waystation.spi.tls.TlsIdentity;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

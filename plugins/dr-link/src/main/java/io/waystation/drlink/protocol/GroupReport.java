@@ -1,10 +1,10 @@
 package io.waystation.drlink.protocol;
 
+import io.waystation.internal.site.MirrorSeed;
+import io.waystation.internal.site.SeedingProgress;
+import io.waystation.internal.site.SiteStatus;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
-import io.waystation.spi.site.MirrorSeed;
-import io.waystation.spi.site.SeedingProgress;
-import io.waystation.spi.site.SiteStatus;
 import io.waystation.spi.text.Text;
 
 import org.jspecify.annotations.Nullable;

@@ -1,24 +1,24 @@
 package io.waystation.drlink.protocol;
 
-import static io.waystation.spi.transport.NodeTransport.DEFAULT_FAILURE_DETECTION_MS;
+import static io.waystation.internal.transport.NodeTransport.DEFAULT_FAILURE_DETECTION_MS;
 
 import io.waystation.drlink.lease.Ballot;
 import io.waystation.drlink.lease.VoteStore;
 import io.waystation.drlink.net.PacketReader;
 import io.waystation.drlink.net.PacketWriter;
+import io.waystation.internal.site.DisasterRecovery;
+import io.waystation.internal.site.LogPoint;
+import io.waystation.internal.site.LogSource;
+import io.waystation.internal.site.MirrorSeed;
+import io.waystation.internal.site.SeedingProgress;
+import io.waystation.internal.site.SharedSettings;
+import io.waystation.internal.site.SiteEpoch;
+import io.waystation.internal.site.SiteRole;
+import io.waystation.internal.site.SiteStatus;
 import io.waystation.spi.Check;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.log.BatchRecord;
-import io.waystation.spi.site.DisasterRecovery;
-import io.waystation.spi.site.LogPoint;
-import io.waystation.spi.site.LogSource;
-import io.waystation.spi.site.MirrorSeed;
-import io.waystation.spi.site.SeedingProgress;
-import io.waystation.spi.site.SharedSettings;
-import io.waystation.spi.site.SiteEpoch;
-import io.waystation.spi.site.SiteRole;
-import io.waystation.spi.site.SiteStatus;
 import io.waystation.spi.text.Text;
 
 import java.util.List;

@@ -4,10 +4,10 @@ import io.waystation.drlink.net.LinkClient;
 import io.waystation.drlink.net.LinkStream;
 import io.waystation.drlink.net.PacketReader;
 import io.waystation.drlink.net.PacketWriter;
+import io.waystation.internal.site.LogPoint;
+import io.waystation.internal.site.LogSource;
+import io.waystation.internal.site.SiteEpoch;
 import io.waystation.spi.GroupName;
-import io.waystation.spi.site.LogPoint;
-import io.waystation.spi.site.LogSource;
-import io.waystation.spi.site.SiteEpoch;
 
 /**
  * The packets of {@link Operation#STREAM}. The mirror sends a {@link Request}, and the response is

@@ -5,11 +5,11 @@ import io.waystation.drlink.lease.Vote;
 import io.waystation.drlink.net.LinkClient;
 import io.waystation.drlink.net.PacketReader;
 import io.waystation.drlink.net.PacketWriter;
+import io.waystation.internal.log.Lineage;
+import io.waystation.internal.site.DisasterRecovery;
+import io.waystation.internal.site.LogPoint;
+import io.waystation.internal.site.LogSource;
 import io.waystation.spi.GroupName;
-import io.waystation.spi.log.Lineage;
-import io.waystation.spi.site.DisasterRecovery;
-import io.waystation.spi.site.LogPoint;
-import io.waystation.spi.site.LogSource;
 
 import java.nio.ByteBuffer;
 

@@ -2,7 +2,7 @@ package io.waystation.drlink.protocol;
 
 import io.waystation.drlink.net.PacketReader;
 import io.waystation.drlink.net.PacketWriter;
-import io.waystation.spi.site.SharedSettings.Section;
+import io.waystation.internal.site.SharedSettings.Section;
 
 import java.util.List;
 import java.util.Map;

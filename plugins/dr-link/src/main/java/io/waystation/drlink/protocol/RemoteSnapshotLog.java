@@ -3,13 +3,13 @@ package io.waystation.drlink.protocol;
 import io.waystation.drlink.net.LinkClient;
 import io.waystation.drlink.net.PacketReader;
 import io.waystation.drlink.net.PacketWriter;
+import io.waystation.internal.store.SnapshotLog;
 import io.waystation.spi.Check;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.Term;
 import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.spi.log.FrameKind;
 import io.waystation.spi.log.LogFrame;
-import io.waystation.spi.store.SnapshotLog;
 
 import org.jspecify.annotations.Nullable;
 

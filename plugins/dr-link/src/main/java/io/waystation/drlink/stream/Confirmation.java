@@ -1,7 +1,7 @@
 package io.waystation.drlink.stream;
 
-import io.waystation.spi.site.LogPoint;
-import io.waystation.spi.site.SiteEpoch;
+import io.waystation.internal.site.LogPoint;
+import io.waystation.internal.site.SiteEpoch;
 
 /**
  * A mirror's statement that its site has committed a prefix of this replica's log.

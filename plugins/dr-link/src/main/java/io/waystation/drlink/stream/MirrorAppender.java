@@ -1,10 +1,10 @@
 package io.waystation.drlink.stream;
 
+import io.waystation.internal.site.LogPoint;
+import io.waystation.internal.site.SiteAuthority;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
 import io.waystation.spi.log.BatchRecord;
-import io.waystation.spi.site.LogPoint;
-import io.waystation.spi.site.SiteAuthority;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,7 +1,7 @@
 package io.waystation.drlink.stream;
 
 import io.waystation.drlink.protocol.RecordStream;
-import io.waystation.spi.site.SiteEpoch;
+import io.waystation.internal.site.SiteEpoch;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,6 @@
 package io.waystation.drlink.stream;
 
-import io.waystation.spi.site.LogSource;
+import io.waystation.internal.site.LogSource;
 
 import java.util.Optional;
 

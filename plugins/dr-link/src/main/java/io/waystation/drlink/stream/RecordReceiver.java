@@ -3,13 +3,13 @@ package io.waystation.drlink.stream;
 import io.waystation.drlink.net.LinkClient;
 import io.waystation.drlink.protocol.Bandwidth;
 import io.waystation.drlink.protocol.RecordStream;
+import io.waystation.internal.site.LogPoint;
+import io.waystation.internal.site.LogSource;
+import io.waystation.internal.site.SiteEpoch;
+import io.waystation.internal.site.SiteGroup;
+import io.waystation.internal.site.SiteStatus;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
-import io.waystation.spi.site.LogPoint;
-import io.waystation.spi.site.LogSource;
-import io.waystation.spi.site.SiteEpoch;
-import io.waystation.spi.site.SiteGroup;
-import io.waystation.spi.site.SiteStatus;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -5,13 +5,13 @@ import io.waystation.drlink.net.PacketReader;
 import io.waystation.drlink.net.PacketWriter;
 import io.waystation.drlink.protocol.LinkCodec;
 import io.waystation.drlink.protocol.RecordStream;
+import io.waystation.internal.site.LogPoint;
+import io.waystation.internal.site.LogSource;
+import io.waystation.internal.site.SiteAuthority;
+import io.waystation.internal.site.SiteGroup;
+import io.waystation.internal.site.SiteStatus;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
-import io.waystation.spi.site.LogPoint;
-import io.waystation.spi.site.LogSource;
-import io.waystation.spi.site.SiteAuthority;
-import io.waystation.spi.site.SiteGroup;
-import io.waystation.spi.site.SiteStatus;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

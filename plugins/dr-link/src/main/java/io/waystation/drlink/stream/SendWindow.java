@@ -1,9 +1,9 @@
 package io.waystation.drlink.stream;
 
 import io.waystation.drlink.protocol.RecordStream;
+import io.waystation.internal.site.LogPoint;
 import io.waystation.spi.Check;
 import io.waystation.spi.log.BatchRecord;
-import io.waystation.spi.site.LogPoint;
 
 import java.util.ArrayDeque;
 import java.util.Deque;

@@ -4,7 +4,7 @@ import io.waystation.drlink.lease.Ballot;
 import io.waystation.drlink.protocol.ModeReport;
 import io.waystation.drlink.protocol.ModeReport.Phase;
 import io.waystation.drlink.stream.Confirmation;
-import io.waystation.spi.site.SiteStatus;
+import io.waystation.internal.site.SiteStatus;
 import io.waystation.spi.text.Text;
 
 import org.jspecify.annotations.Nullable;

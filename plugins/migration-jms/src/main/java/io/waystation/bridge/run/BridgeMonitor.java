@@ -1,9 +1,9 @@
 package io.waystation.bridge.run;
 
 import io.waystation.bridge.run.BridgeStatus.State;
+import io.waystation.internal.env.BackgroundExecutor;
 import io.waystation.management.ManagementException;
 import io.waystation.spi.alarm.ReplicaAlarm;
-import io.waystation.spi.env.BackgroundExecutor;
 import io.waystation.spi.management.PluginMetric;
 import io.waystation.spi.management.PluginMonitor;
 

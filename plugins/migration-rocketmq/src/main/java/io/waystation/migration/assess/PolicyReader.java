@@ -6,9 +6,9 @@ import io.waystation.importer.ImportItem;
 import io.waystation.importer.ImportPlan;
 import io.waystation.importer.ImportReport.Kind;
 import io.waystation.importer.ImportReport.Result;
-import io.waystation.spi.access.ClientKeys;
-import io.waystation.spi.access.Permission;
-import io.waystation.spi.access.Permissions;
+import io.waystation.internal.access.ClientKeys;
+import io.waystation.internal.access.Permission;
+import io.waystation.internal.access.Permissions;
 
 import java.util.ArrayList;
 import java.util.Comparator;

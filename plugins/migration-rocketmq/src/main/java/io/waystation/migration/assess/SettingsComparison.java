@@ -1,6 +1,7 @@
 package io.waystation.migration.assess;
 
 import io.waystation.importer.EquivalentSettings;
+import io.waystation.internal.settings.data.DefaultAge;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.cluster.settings.EffectiveSettings;
 import io.waystation.management.cluster.settings.NodeSettings;
@@ -8,7 +9,6 @@ import io.waystation.migration.assess.Assessment.SettingDifference;
 import io.waystation.migration.remote.Brokers;
 import io.waystation.migration.remote.Findings;
 import io.waystation.spi.settings.Setting;
-import io.waystation.spi.settings.data.DefaultAge;
 import io.waystation.spi.text.Text;
 
 import java.util.ArrayList;

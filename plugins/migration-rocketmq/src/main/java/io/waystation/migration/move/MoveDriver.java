@@ -1,5 +1,7 @@
 package io.waystation.migration.move;
 
+import io.waystation.internal.alarm.NodeAlarmSource;
+import io.waystation.internal.env.BackgroundExecutor;
 import io.waystation.management.ManagementException;
 import io.waystation.management.core.connect.Requests;
 import io.waystation.management.core.feature.Duty;
@@ -12,11 +14,9 @@ import io.waystation.migration.state.MigrationStore;
 import io.waystation.migration.state.Placement;
 import io.waystation.migration.state.Placement.Stage;
 import io.waystation.migration.state.Side;
-import io.waystation.spi.alarm.NodeAlarmSource;
 import io.waystation.spi.alarm.ReplicaAlarm;
 import io.waystation.spi.cluster.ClusterFeatures;
 import io.waystation.spi.cluster.FeatureLevel;
-import io.waystation.spi.env.BackgroundExecutor;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

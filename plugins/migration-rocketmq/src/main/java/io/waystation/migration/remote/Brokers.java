@@ -6,9 +6,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
+import io.waystation.internal.access.SystemGroups;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.migration.state.Side;
-import io.waystation.spi.access.SystemGroups;
 import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.RequestCode;
 import io.waystation.wire.ResponseCode;

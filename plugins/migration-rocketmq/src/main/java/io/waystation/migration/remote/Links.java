@@ -1,12 +1,12 @@
 package io.waystation.migration.remote;
 
+import io.waystation.internal.topology.ClusterTopology;
 import io.waystation.management.core.connect.Cluster;
 import io.waystation.management.core.outbound.ClientTls;
 import io.waystation.migration.state.Migration;
 import io.waystation.migration.state.Side;
 import io.waystation.migration.state.Source;
 import io.waystation.spi.GroupName;
-import io.waystation.spi.topology.ClusterTopology;
 import io.waystation.wire.Credentials;
 import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.RequestCode;

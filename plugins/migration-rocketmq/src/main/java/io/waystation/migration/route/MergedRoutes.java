@@ -1,12 +1,12 @@
 package io.waystation.migration.route;
 
+import io.waystation.internal.route.RouteOverlay;
 import io.waystation.migration.remote.Link;
 import io.waystation.migration.remote.Links;
 import io.waystation.migration.state.Migration;
 import io.waystation.migration.state.MigrationStore;
 import io.waystation.migration.state.Placement;
 import io.waystation.migration.state.Side;
-import io.waystation.spi.route.RouteOverlay;
 import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.RequestCode;
 import io.waystation.wire.body.QueryAssignmentRequest;

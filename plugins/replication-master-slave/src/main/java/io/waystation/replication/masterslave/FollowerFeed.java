@@ -1,12 +1,12 @@
 package io.waystation.replication.masterslave;
 
+import io.waystation.internal.store.StoreDamagedException;
 import io.waystation.replication.masterslave.Message.Append;
 import io.waystation.replication.masterslave.Message.Rebuild;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.Term;
 import io.waystation.spi.log.LogFrame;
 import io.waystation.spi.replication.ReplicaContext;
-import io.waystation.spi.store.StoreDamagedException;
 
 import org.jspecify.annotations.Nullable;
 

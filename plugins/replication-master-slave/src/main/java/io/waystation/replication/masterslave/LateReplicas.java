@@ -1,5 +1,6 @@
 package io.waystation.replication.masterslave;
 
+import io.waystation.internal.replication.RecoveryAlarms;
 import io.waystation.replication.masterslave.Message.Hello;
 import io.waystation.replication.masterslave.Message.Invite;
 import io.waystation.replication.masterslave.Message.Offer;
@@ -9,7 +10,6 @@ import io.waystation.spi.Term;
 import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.spi.mastership.GroupDecision;
 import io.waystation.spi.mastership.LogEnd;
-import io.waystation.spi.replication.RecoveryAlarms;
 import io.waystation.spi.replication.ReplicaContext;
 
 import org.jspecify.annotations.Nullable;

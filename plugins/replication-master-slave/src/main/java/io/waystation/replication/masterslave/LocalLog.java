@@ -1,5 +1,6 @@
 package io.waystation.replication.masterslave;
 
+import io.waystation.internal.store.StoreDamagedException;
 import io.waystation.spi.Term;
 import io.waystation.spi.log.BatchRecord;
 import io.waystation.spi.log.FrameKind;
@@ -7,7 +8,6 @@ import io.waystation.spi.log.LogBounds;
 import io.waystation.spi.log.LogFrame;
 import io.waystation.spi.log.MessageLog;
 import io.waystation.spi.mastership.LogEnd;
-import io.waystation.spi.store.StoreDamagedException;
 
 import org.jspecify.annotations.Nullable;
 

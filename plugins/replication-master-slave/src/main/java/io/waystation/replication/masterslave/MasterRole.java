@@ -1,5 +1,7 @@
 package io.waystation.replication.masterslave;
 
+import io.waystation.internal.replication.ZonePolicy;
+import io.waystation.internal.store.StoreDamagedException;
 import io.waystation.replication.masterslave.Message.Accept;
 import io.waystation.replication.masterslave.Message.Ack;
 import io.waystation.replication.masterslave.Message.Follow;
@@ -16,8 +18,6 @@ import io.waystation.spi.log.FrameKind;
 import io.waystation.spi.log.LogFrame;
 import io.waystation.spi.mastership.GroupDecision;
 import io.waystation.spi.replication.ReplicaContext;
-import io.waystation.spi.replication.ZonePolicy;
-import io.waystation.spi.store.StoreDamagedException;
 
 import org.jspecify.annotations.Nullable;
 

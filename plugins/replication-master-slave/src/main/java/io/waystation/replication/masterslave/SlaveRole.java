@@ -1,5 +1,6 @@
 package io.waystation.replication.masterslave;
 
+import io.waystation.internal.replication.RecoveryAlarms;
 import io.waystation.replication.masterslave.Message.Accept;
 import io.waystation.replication.masterslave.Message.Ack;
 import io.waystation.replication.masterslave.Message.Append;
@@ -14,7 +15,6 @@ import io.waystation.spi.Term;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
 import io.waystation.spi.log.LogFrame;
-import io.waystation.spi.replication.RecoveryAlarms;
 import io.waystation.spi.replication.ReplicaContext;
 
 import java.util.ArrayList;

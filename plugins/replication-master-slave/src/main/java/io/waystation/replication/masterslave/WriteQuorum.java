@@ -1,10 +1,10 @@
 package io.waystation.replication.masterslave;
 
+import io.waystation.internal.replication.ZonePolicy;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.mastership.GroupDecision;
 import io.waystation.spi.replication.GroupOptions;
 import io.waystation.spi.replication.GroupOptions.BelowMinimum;
-import io.waystation.spi.replication.ZonePolicy;
 
 import org.jspecify.annotations.Nullable;
 

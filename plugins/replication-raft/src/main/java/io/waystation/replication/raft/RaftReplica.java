@@ -1,5 +1,7 @@
 package io.waystation.replication.raft;
 
+import io.waystation.internal.mastership.ReplicaEra;
+import io.waystation.internal.replication.RecoveryAlarms;
 import io.waystation.raft.RaftLog;
 import io.waystation.raft.RaftLogListener;
 import io.waystation.raft.RaftLogOptions;
@@ -15,9 +17,7 @@ import io.waystation.spi.alarm.ReplicaAlarms;
 import io.waystation.spi.env.SerialExecutor.Scheduled;
 import io.waystation.spi.log.BatchRecord;
 import io.waystation.spi.mastership.GroupWish;
-import io.waystation.spi.mastership.ReplicaEra;
 import io.waystation.spi.mastership.SelfElectedReplica;
-import io.waystation.spi.replication.RecoveryAlarms;
 import io.waystation.spi.replication.Replica;
 import io.waystation.spi.replication.ReplicaContext;
 

@@ -1,7 +1,7 @@
 package io.waystation.replication.raft;
 
+import io.waystation.internal.replication.ZonePolicy;
 import io.waystation.spi.log.LogMeta;
-import io.waystation.spi.replication.ZonePolicy;
 
 import java.nio.charset.StandardCharsets;
 import java.util.stream.Collectors;

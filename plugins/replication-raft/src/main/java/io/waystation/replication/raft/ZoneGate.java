@@ -1,12 +1,12 @@
 package io.waystation.replication.raft;
 
+import io.waystation.internal.replication.ZonePolicy;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
 import io.waystation.spi.env.SerialExecutor.Scheduled;
 import io.waystation.spi.replication.GroupOptions.BelowMinimum;
 import io.waystation.spi.replication.ReplicaContext;
-import io.waystation.spi.replication.ZonePolicy;
 
 import org.jspecify.annotations.Nullable;
 

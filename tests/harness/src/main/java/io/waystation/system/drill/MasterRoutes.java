@@ -4,7 +4,7 @@ import io.waystation.client.Admin;
 import io.waystation.client.ClientOptions;
 import io.waystation.client.Waystation;
 import io.waystation.client.WaystationException;
-import io.waystation.spi.status.BrokerStatus;
+import io.waystation.internal.status.BrokerStatus;
 
 import org.awaitility.Awaitility;
 

@@ -1,9 +1,9 @@
 package io.waystation.system.server;
 
 import io.waystation.drill.cluster.FreePorts;
-import io.waystation.spi.tls.CertificateIssuer;
-import io.waystation.spi.tls.Pem;
-import io.waystation.spi.tls.TlsIdentity;
+import io.waystation.internal.tls.CertificateIssuer;
+import io.waystation.internal.tls.Pem;
+import io.waystation.internal.tls.TlsIdentity;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -8,9 +8,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 
 import io.waystation.apiclient.ApiClient;
-import io.waystation.spi.tls.CertificateIssuer;
-import io.waystation.spi.tls.Pem;
-import io.waystation.spi.tls.TlsIdentity;
+import io.waystation.internal.tls.CertificateIssuer;
+import io.waystation.internal.tls.Pem;
+import io.waystation.internal.tls.TlsIdentity;
 import io.waystation.system.drill.QueuePlugins;
 import io.waystation.system.drill.TestCluster;
 import io.waystation.system.server.CommandLine;

@@ -7,6 +7,8 @@ import io.waystation.controller.protocol.Message;
 import io.waystation.controller.protocol.Message.HeartbeatResponse;
 import io.waystation.controller.protocol.NodeMastership;
 import io.waystation.controller.protocol.NodePorts;
+import io.waystation.internal.mastership.MastershipProvider;
+import io.waystation.internal.mastership.ReplicaIdentity;
 import io.waystation.simulation.env.DriftingClock;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
@@ -15,8 +17,6 @@ import io.waystation.spi.env.NodeEnvironment;
 import io.waystation.spi.mastership.GroupDecision;
 import io.waystation.spi.mastership.LogEnd;
 import io.waystation.spi.mastership.Mastership;
-import io.waystation.spi.mastership.MastershipProvider;
-import io.waystation.spi.mastership.ReplicaIdentity;
 
 import org.jspecify.annotations.Nullable;
 

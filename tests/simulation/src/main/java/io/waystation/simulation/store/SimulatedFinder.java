@@ -1,7 +1,7 @@
 package io.waystation.simulation.store;
 
-import io.waystation.spi.store.MessageFinder;
-import io.waystation.spi.store.MessageSink;
+import io.waystation.internal.store.MessageFinder;
+import io.waystation.internal.store.MessageSink;
 
 import java.nio.ByteBuffer;
 import java.util.NavigableMap;

@@ -1,19 +1,19 @@
 package io.waystation.simulation.store;
 
+import io.waystation.internal.store.BackupOrigin;
+import io.waystation.internal.store.BackupProgress;
+import io.waystation.internal.store.BackupSummary;
+import io.waystation.internal.store.GroupStore;
+import io.waystation.internal.store.MessageFinder;
+import io.waystation.internal.store.QueueIndex;
+import io.waystation.internal.store.ReclaimStatus;
+import io.waystation.internal.store.StateChanges;
+import io.waystation.internal.store.StateTable;
+import io.waystation.internal.store.StoreStatus;
 import io.waystation.spi.Check;
 import io.waystation.spi.log.BatchRecord;
 import io.waystation.spi.log.FrameKind;
 import io.waystation.spi.log.MessageLog;
-import io.waystation.spi.store.BackupOrigin;
-import io.waystation.spi.store.BackupProgress;
-import io.waystation.spi.store.BackupSummary;
-import io.waystation.spi.store.GroupStore;
-import io.waystation.spi.store.MessageFinder;
-import io.waystation.spi.store.QueueIndex;
-import io.waystation.spi.store.ReclaimStatus;
-import io.waystation.spi.store.StateChanges;
-import io.waystation.spi.store.StateTable;
-import io.waystation.spi.store.StoreStatus;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,7 +1,7 @@
 package io.waystation.simulation.store;
 
-import io.waystation.spi.store.MessageSink;
-import io.waystation.spi.store.QueueIndex;
+import io.waystation.internal.store.MessageSink;
+import io.waystation.internal.store.QueueIndex;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,11 +1,11 @@
 package io.waystation.simulation.store;
 
+import io.waystation.internal.store.GroupStoreProvider;
 import io.waystation.spi.Check;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.Term;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
-import io.waystation.spi.store.GroupStoreProvider;
 
 import org.jspecify.annotations.Nullable;
 

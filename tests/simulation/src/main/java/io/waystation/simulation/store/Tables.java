@@ -1,10 +1,10 @@
 package io.waystation.simulation.store;
 
+import io.waystation.internal.store.StateChanges;
 import io.waystation.spi.Check;
 import io.waystation.spi.log.BatchRecord;
 import io.waystation.spi.log.EntryKind;
 import io.waystation.spi.log.MessageEntry;
-import io.waystation.spi.store.StateChanges;
 
 import org.jspecify.annotations.Nullable;
 

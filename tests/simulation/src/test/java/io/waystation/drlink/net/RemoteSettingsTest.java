@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.waystation.drlink.protocol.LinkCodec;
 import io.waystation.drlink.protocol.RemoteSettings;
-import io.waystation.spi.site.SharedSettings.Section;
+import io.waystation.internal.site.SharedSettings.Section;
 
 import org.junit.jupiter.api.Test;
 

@@ -3,10 +3,10 @@ package io.waystation.drlink.net;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.waystation.drlink.protocol.RemoteSnapshotLog;
+import io.waystation.internal.store.SnapshotLog;
 import io.waystation.spi.Term;
 import io.waystation.spi.log.FrameKind;
 import io.waystation.spi.log.LogFrame;
-import io.waystation.spi.store.SnapshotLog;
 
 import org.junit.jupiter.api.Test;
 

@@ -5,10 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.waystation.apiclient.ApiClient;
 import io.waystation.importer.ImportPlan;
+import io.waystation.internal.access.ClientAccess;
 import io.waystation.simulation.embedded.ApiPort;
 import io.waystation.simulation.embedded.EmbeddedCluster;
 import io.waystation.simulation.embedded.EmbeddedNode;
-import io.waystation.spi.access.ClientAccess;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
+import io.waystation.internal.access.ClientAccess;
+import io.waystation.internal.tls.NodeTls;
 import io.waystation.jms.WaystationConnectionFactory;
 import io.waystation.nameserver.LocalNameServer;
 import io.waystation.simulation.cluster.RawClient;
@@ -14,8 +16,6 @@ import io.waystation.simulation.embedded.ApiPort;
 import io.waystation.simulation.embedded.EmbeddedCluster;
 import io.waystation.simulation.embedded.EmbeddedNode;
 import io.waystation.simulation.embedded.NodeApi;
-import io.waystation.spi.access.ClientAccess;
-import io.waystation.spi.tls.NodeTls;
 import io.waystation.wire.Credentials;
 import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.RequestCode;

@@ -7,14 +7,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 
 import io.waystation.controller.admin.MastershipAdmin;
+import io.waystation.internal.access.ClientAccess;
+import io.waystation.internal.site.SiteKeys;
+import io.waystation.internal.tls.CertificateIssuer;
 import io.waystation.simulation.embedded.ApiPort;
 import io.waystation.simulation.embedded.EmbeddedCluster;
 import io.waystation.simulation.embedded.EmbeddedNode;
 import io.waystation.simulation.embedded.NodeApi;
 import io.waystation.simulation.restore.Restores;
-import io.waystation.spi.access.ClientAccess;
-import io.waystation.spi.site.SiteKeys;
-import io.waystation.spi.tls.CertificateIssuer;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

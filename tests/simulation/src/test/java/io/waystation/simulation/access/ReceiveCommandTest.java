@@ -9,11 +9,11 @@ import io.waystation.client.Message;
 import io.waystation.client.Producer;
 import io.waystation.client.ProducerOptions;
 import io.waystation.client.Waystation;
+import io.waystation.internal.access.ClientAccess;
 import io.waystation.simulation.embedded.ApiPort;
 import io.waystation.simulation.embedded.EmbeddedCluster;
 import io.waystation.simulation.embedded.EmbeddedNode;
 import io.waystation.simulation.embedded.NodeApi;
-import io.waystation.spi.access.ClientAccess;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

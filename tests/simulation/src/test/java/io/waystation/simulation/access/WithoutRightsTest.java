@@ -6,11 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.waystation.internal.access.ClientAccess;
 import io.waystation.nameserver.LocalNameServer;
 import io.waystation.simulation.embedded.NodeApi;
 import io.waystation.simulation.gateway.EchoProtocol;
 import io.waystation.simulation.gateway.Gateways;
-import io.waystation.spi.access.ClientAccess;
 import io.waystation.wire.Credentials;
 import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.RequestCode;

@@ -1,9 +1,9 @@
 package io.waystation.simulation.accident;
 
+import io.waystation.internal.settings.Owner;
 import io.waystation.simulation.accident.Layout.Shape;
 import io.waystation.simulation.accident.Rule.Command;
 import io.waystation.simulation.accident.Step.Kind;
-import io.waystation.spi.settings.Owner;
 
 import java.util.ArrayList;
 import java.util.List;

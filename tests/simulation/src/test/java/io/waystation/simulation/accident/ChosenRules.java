@@ -7,9 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
+import io.waystation.internal.settings.Owner;
+import io.waystation.internal.site.SiteConfiguration;
 import io.waystation.simulation.embedded.NodeApi;
-import io.waystation.spi.settings.Owner;
-import io.waystation.spi.site.SiteConfiguration;
 
 import java.util.HashMap;
 import java.util.List;

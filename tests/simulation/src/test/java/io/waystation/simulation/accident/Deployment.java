@@ -4,11 +4,11 @@ import static org.junit.jupiter.api.Assertions.fail;
 
 import io.waystation.drill.cluster.SharedLinkKey;
 import io.waystation.drill.cluster.TcpRelay;
+import io.waystation.internal.site.SiteConfiguration;
 import io.waystation.simulation.cluster.RawClient;
 import io.waystation.simulation.embedded.EmbeddedNode;
 import io.waystation.simulation.embedded.EmbeddedNodes;
 import io.waystation.simulation.embedded.NodeApi;
-import io.waystation.spi.site.SiteConfiguration;
 import io.waystation.wire.net.RemotingOptions;
 
 import java.io.IOException;

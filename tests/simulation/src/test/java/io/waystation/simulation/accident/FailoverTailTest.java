@@ -9,9 +9,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 
 import io.waystation.broker.replica.NodeQuarantine;
+import io.waystation.internal.env.ThreadEnvironment;
 import io.waystation.simulation.cluster.RawClient;
 import io.waystation.simulation.embedded.NodeApi;
-import io.waystation.spi.env.ThreadEnvironment;
 import io.waystation.store.lmdb.LmdbGroupStoreProvider;
 import io.waystation.wire.ResponseCode;
 

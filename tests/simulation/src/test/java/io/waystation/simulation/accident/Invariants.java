@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.fail;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
+import io.waystation.internal.site.SiteConfiguration;
 import io.waystation.simulation.cluster.RawClient;
 import io.waystation.simulation.embedded.NodeApi;
-import io.waystation.spi.site.SiteConfiguration;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;

@@ -1,10 +1,10 @@
 package io.waystation.simulation.accident;
 
-import io.waystation.spi.settings.Owner;
+import io.waystation.internal.settings.Owner;
+import io.waystation.internal.settings.catalog.SettingsCatalog;
+import io.waystation.internal.site.SiteConfiguration;
 import io.waystation.spi.settings.Setting;
 import io.waystation.spi.settings.ValueType;
-import io.waystation.spi.settings.catalog.SettingsCatalog;
-import io.waystation.spi.site.SiteConfiguration;
 
 import java.util.List;
 import java.util.Map;

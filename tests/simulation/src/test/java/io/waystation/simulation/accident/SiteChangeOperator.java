@@ -3,9 +3,9 @@ package io.waystation.simulation.accident;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 
+import io.waystation.internal.site.SiteConfiguration;
 import io.waystation.simulation.embedded.EmbeddedNode;
 import io.waystation.simulation.embedded.NodeApi;
-import io.waystation.spi.site.SiteConfiguration;
 
 import java.io.IOException;
 import java.nio.file.Files;

@@ -8,7 +8,7 @@ import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ArchRule;
 
-import io.waystation.spi.settings.catalog.SettingsCatalog;
+import io.waystation.internal.settings.catalog.SettingsCatalog;
 
 /**
  * Checks that each component's settings annotation refers only to settings that the catalog

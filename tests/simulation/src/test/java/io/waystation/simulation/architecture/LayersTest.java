@@ -28,6 +28,7 @@ import com.tngtech.archunit.junit.CacheMode;
 import com.tngtech.archunit.lang.ArchRule;
 
 import io.waystation.broker.group.GroupEngine;
+import io.waystation.internal.env.ThreadEnvironment;
 import io.waystation.management.Dynamic;
 import io.waystation.management.Endpoint;
 import io.waystation.management.core.feature.ManagementFeature;
@@ -35,7 +36,6 @@ import io.waystation.management.core.feature.NodeServices;
 import io.waystation.management.core.feature.UserServices;
 import io.waystation.management.service.Features;
 import io.waystation.simulation.embedded.OptionalBundles;
-import io.waystation.spi.env.ThreadEnvironment;
 
 import org.osgi.framework.BundleContext;
 
@@ -134,7 +134,7 @@ class LayersTest {
             layeredArchitecture()
                     .consideringOnlyDependenciesInAnyPackage("io.waystation..")
                     .layer(SPI)
-                    .definedBy("io.waystation.spi..")
+                    .definedBy("io.waystation.spi..", "io.waystation.internal..")
                     .layer(WIRE)
                     .definedBy("io.waystation.wire..")
                     .layer(STORE)
@@ -238,18 +238,18 @@ class LayersTest {
                     .ignoreDependency(
                             JavaClass.Predicates.resideInAnyPackage("io.waystation.webapp.."),
                             JavaClass.Predicates.resideInAnyPackage(
-                                    "io.waystation.spi.alarm",
-                                    "io.waystation.spi.file",
+                                    "io.waystation.internal.alarm", "io.waystation.spi.alarm",
+                                    "io.waystation.internal.file",
                                     "io.waystation.spi.text",
-                                    "io.waystation.spi.tls",
-                                    "io.waystation.spi.transport"))
+                                    "io.waystation.internal.tls",
+                                    "io.waystation.internal.transport"))
                     .ignoreDependency(
                             JavaClass.Predicates.resideInAnyPackage("io.waystation.drill.."),
                             JavaClass.Predicates.resideInAnyPackage(
                                     "io.waystation.spi",
-                                    "io.waystation.spi.file",
-                                    "io.waystation.spi.status",
-                                    "io.waystation.spi.tls"));
+                                    "io.waystation.internal.file",
+                                    "io.waystation.internal.status",
+                                    "io.waystation.internal.tls"));
 
     /** The domains of management, lowest first. The last two assemble the others. */
     private static final List<String> DOMAINS =
@@ -347,22 +347,21 @@ class LayersTest {
                                                             .contains(access.getName())));
 
     /**
-     * Files must be replaced through the SPI's durable file operations, not with {@code
+     * Files must be replaced through {@code DurableFiles}, not with {@code
      * Files.move}. The journal is exempt because it has its own file layer for power-cut tests. The
-     * clients are exempt because they run on Java 8 and cannot use the SPI.
+     * clients are exempt because they run on Java 8 and cannot use that class.
      */
     @ArchTest
     static final ArchRule filesAreReplacedThroughDurableFiles =
             noClasses()
                     .that()
                     .resideOutsideOfPackages(
-                            "io.waystation.spi.file",
+                            "io.waystation.internal.file",
                             "io.waystation.store.lmdb.journal",
                             "io.waystation.client..")
                     .should()
                     .callMethod(Files.class, "move", Path.class, Path.class, CopyOption[].class);
 
-    /** The SPI's jar embeds what it uses of Bouncy Castle. */
     @ArchTest
     static final ArchRule spiNeedsOnlyTheJdk =
             classes()
@@ -374,15 +373,14 @@ class LayersTest {
                             "io.waystation.spi..",
                             "java..",
                             "javax..",
-                            "..bouncycastle..",
                             "org.jspecify.annotations..",
                             "org.osgi.annotation..");
 
     @ArchTest
-    static final ArchRule bouncyCastleStaysInsideTheSpi =
+    static final ArchRule bouncyCastleStaysInTheTlsPackage =
             noClasses()
                     .that()
-                    .resideOutsideOfPackage("io.waystation.spi.tls")
+                    .resideOutsideOfPackage("io.waystation.internal.tls")
                     .should()
                     .dependOnClassesThat()
                     .resideInAPackage("..bouncycastle..");

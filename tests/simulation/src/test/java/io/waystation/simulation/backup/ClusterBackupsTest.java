@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 
+import io.waystation.internal.store.BackupSettings;
 import io.waystation.management.core.outbound.Outbound;
 import io.waystation.management.recovery.backup.repository.BackupRepository;
 import io.waystation.management.recovery.backup.repository.BackupTarget;
@@ -17,7 +18,6 @@ import io.waystation.simulation.cluster.RawClient;
 import io.waystation.simulation.embedded.CapturedLogs;
 import io.waystation.simulation.embedded.EmbeddedNodes;
 import io.waystation.simulation.embedded.NodeApi;
-import io.waystation.spi.store.BackupSettings;
 import io.waystation.store.lmdb.backup.Backup;
 import io.waystation.wire.ResponseCode;
 

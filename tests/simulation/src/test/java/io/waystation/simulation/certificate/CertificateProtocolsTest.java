@@ -23,8 +23,8 @@ import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.MetadataUtils;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.openmessaging.api.OMS;
+import io.waystation.internal.tls.TlsIdentity;
 import io.waystation.jms.WaystationConnectionFactory;
-import io.waystation.spi.tls.TlsIdentity;
 import io.waystation.wire.net.TlsOptions;
 
 import org.junit.jupiter.api.Test;

@@ -8,11 +8,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
+import io.waystation.internal.tls.TlsIdentity;
 import io.waystation.simulation.embedded.EmbeddedCluster;
 import io.waystation.simulation.embedded.NodeApi;
 import io.waystation.simulation.restore.Restores;
 import io.waystation.simulation.site.SiteNodes;
-import io.waystation.spi.tls.TlsIdentity;
 import io.waystation.wire.net.Addresses;
 import io.waystation.wire.net.IoThreads;
 import io.waystation.wire.net.RemotingClient;

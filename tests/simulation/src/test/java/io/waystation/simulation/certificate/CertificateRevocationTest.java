@@ -8,10 +8,10 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
+import io.waystation.internal.tls.TlsContexts;
+import io.waystation.internal.tls.TlsFiles;
+import io.waystation.internal.tls.TlsIdentity;
 import io.waystation.jms.WaystationConnectionFactory;
-import io.waystation.spi.tls.TlsContexts;
-import io.waystation.spi.tls.TlsFiles;
-import io.waystation.spi.tls.TlsIdentity;
 import io.waystation.wire.net.RemotingChannel;
 import io.waystation.wire.net.TlsOptions;
 

@@ -9,8 +9,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
+import io.waystation.internal.tls.TlsIdentity;
 import io.waystation.simulation.embedded.NodeApi;
-import io.waystation.spi.tls.TlsIdentity;
 import io.waystation.wire.Credentials;
 import io.waystation.wire.net.RemotingChannel;
 import io.waystation.wire.net.RemotingOptions;

@@ -1,10 +1,10 @@
 package io.waystation.simulation.certificate;
 
 import io.waystation.grpc.GrpcProtocol;
+import io.waystation.internal.tls.TlsIdentity;
 import io.waystation.simulation.embedded.NodeApi;
 import io.waystation.simulation.gateway.Gateways;
 import io.waystation.spi.GroupName;
-import io.waystation.spi.tls.TlsIdentity;
 import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.RequestCode;
 import io.waystation.wire.net.Addresses;

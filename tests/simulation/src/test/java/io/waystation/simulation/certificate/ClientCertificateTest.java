@@ -10,9 +10,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
+import io.waystation.internal.access.ClientAccess;
 import io.waystation.nameserver.LocalNameServer;
 import io.waystation.simulation.embedded.ApiPort;
-import io.waystation.spi.access.ClientAccess;
 import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.RequestCode;
 import io.waystation.wire.net.RemotingChannel;

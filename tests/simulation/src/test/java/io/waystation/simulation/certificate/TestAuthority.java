@@ -1,7 +1,7 @@
 package io.waystation.simulation.certificate;
 
-import io.waystation.spi.tls.Pem;
-import io.waystation.spi.tls.TlsIdentity;
+import io.waystation.internal.tls.Pem;
+import io.waystation.internal.tls.TlsIdentity;
 
 import org.bouncycastle.asn1.x509.BasicConstraints;
 import org.bouncycastle.asn1.x509.CRLReason;

@@ -4,12 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.waystation.client.ClientOptions;
 import io.waystation.client.Waystation;
+import io.waystation.internal.access.ClientAccess;
+import io.waystation.internal.route.RouteRegistry;
 import io.waystation.simulation.cluster.RawClient;
 import io.waystation.simulation.embedded.EmbeddedCluster;
 import io.waystation.simulation.embedded.EmbeddedNode;
 import io.waystation.simulation.embedded.NodeApi;
-import io.waystation.spi.access.ClientAccess;
-import io.waystation.spi.route.RouteRegistry;
 import io.waystation.wire.Credentials;
 import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.RequestCode;

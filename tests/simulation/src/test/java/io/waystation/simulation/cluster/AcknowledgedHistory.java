@@ -6,11 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import io.waystation.broker.group.format.RecordMessages;
 import io.waystation.broker.group.lifecycle.GroupStatus;
 import io.waystation.broker.replica.QuarantinedTail;
+import io.waystation.internal.replication.KeptMessage;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.log.BatchRecord;
 import io.waystation.spi.log.FrameKind;
 import io.waystation.spi.log.LogFrame;
-import io.waystation.spi.replication.KeptMessage;
 import io.waystation.wire.message.StoredMessage;
 
 import java.nio.charset.StandardCharsets;

@@ -3,9 +3,9 @@ package io.waystation.simulation.cluster;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.waystation.internal.mastership.ReplicaIdentity;
 import io.waystation.replication.masterslave.SyncStrategy;
 import io.waystation.spi.NodeId;
-import io.waystation.spi.mastership.ReplicaIdentity;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

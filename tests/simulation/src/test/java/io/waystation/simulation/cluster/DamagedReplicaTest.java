@@ -13,8 +13,8 @@ import io.waystation.broker.replica.RetainedStore;
 import io.waystation.broker.replica.RetainedStores;
 import io.waystation.broker.replica.scrub.ScrubTarget;
 import io.waystation.broker.replica.scrub.Scrubber;
+import io.waystation.internal.env.ThreadEnvironment;
 import io.waystation.spi.NodeId;
-import io.waystation.spi.env.ThreadEnvironment;
 import io.waystation.wire.ResponseCode;
 
 import org.junit.jupiter.api.AfterEach;

@@ -1,5 +1,9 @@
 package io.waystation.simulation.cluster;
 
+import io.waystation.internal.store.GroupStore;
+import io.waystation.internal.store.GroupStoreProvider;
+import io.waystation.internal.store.SnapshotAssembly;
+import io.waystation.internal.store.SnapshotLog;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
@@ -7,10 +11,6 @@ import io.waystation.spi.log.FrameKind;
 import io.waystation.spi.log.LogFrame;
 import io.waystation.spi.log.LogMeta;
 import io.waystation.spi.log.MessageLog;
-import io.waystation.spi.store.GroupStore;
-import io.waystation.spi.store.GroupStoreProvider;
-import io.waystation.spi.store.SnapshotAssembly;
-import io.waystation.spi.store.SnapshotLog;
 import io.waystation.store.lmdb.StoreCache;
 
 import org.jspecify.annotations.Nullable;

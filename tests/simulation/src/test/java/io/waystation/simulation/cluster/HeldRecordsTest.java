@@ -7,13 +7,13 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import io.waystation.broker.group.lifecycle.GroupStatus;
+import io.waystation.internal.site.LogPoint;
+import io.waystation.internal.site.LogSource;
+import io.waystation.internal.site.SiteAuthority;
+import io.waystation.internal.site.SiteGroup;
+import io.waystation.internal.site.SiteStatus;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.replication.GroupOptions;
-import io.waystation.spi.site.LogPoint;
-import io.waystation.spi.site.LogSource;
-import io.waystation.spi.site.SiteAuthority;
-import io.waystation.spi.site.SiteGroup;
-import io.waystation.spi.site.SiteStatus;
 import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.RequestCode;
 import io.waystation.wire.ResponseCode;

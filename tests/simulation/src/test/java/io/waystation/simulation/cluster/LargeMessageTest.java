@@ -3,11 +3,11 @@ package io.waystation.simulation.cluster;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.waystation.internal.log.MessageLimits;
 import io.waystation.replication.masterslave.SyncStrategy;
 import io.waystation.simulation.embedded.EmbeddedCluster;
 import io.waystation.simulation.embedded.EmbeddedCluster.Shape;
 import io.waystation.spi.log.MessageEntry;
-import io.waystation.spi.log.MessageLimits;
 import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.ResponseCode;
 import io.waystation.wire.message.BatchBody;

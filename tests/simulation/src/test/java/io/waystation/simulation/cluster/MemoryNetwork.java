@@ -1,9 +1,9 @@
 package io.waystation.simulation.cluster;
 
+import io.waystation.internal.transport.ChannelListener;
+import io.waystation.internal.transport.NodeChannel;
+import io.waystation.internal.transport.NodeTransport;
 import io.waystation.spi.NodeId;
-import io.waystation.spi.transport.ChannelListener;
-import io.waystation.spi.transport.NodeChannel;
-import io.waystation.spi.transport.NodeTransport;
 
 import java.nio.ByteBuffer;
 import java.util.HashMap;

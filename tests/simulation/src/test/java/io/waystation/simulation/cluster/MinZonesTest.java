@@ -1,8 +1,8 @@
 package io.waystation.simulation.cluster;
 
+import io.waystation.internal.replication.ZonePolicy;
 import io.waystation.replication.masterslave.SyncStrategy;
 import io.waystation.spi.NodeId;
-import io.waystation.spi.replication.ZonePolicy;
 
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;

@@ -17,13 +17,13 @@ import io.waystation.drlink.stream.MirrorAppender;
 import io.waystation.drlink.stream.MirrorProgress;
 import io.waystation.drlink.stream.RecordReceiver;
 import io.waystation.drlink.stream.RecordSender;
+import io.waystation.internal.site.LogPoint;
+import io.waystation.internal.site.LogSource;
+import io.waystation.internal.site.SiteEpoch;
+import io.waystation.internal.site.SiteGroup;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.log.BatchRecord;
-import io.waystation.spi.site.LogPoint;
-import io.waystation.spi.site.LogSource;
-import io.waystation.spi.site.SiteEpoch;
-import io.waystation.spi.site.SiteGroup;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;

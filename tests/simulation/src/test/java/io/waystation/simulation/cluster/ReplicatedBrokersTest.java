@@ -8,12 +8,12 @@ import io.waystation.broker.group.config.GroupSetup;
 import io.waystation.broker.group.lifecycle.GroupStatus.Role;
 import io.waystation.broker.node.Broker;
 import io.waystation.broker.replica.QuarantinedTail;
+import io.waystation.internal.transport.NodeTransport;
 import io.waystation.replication.masterslave.AsyncStrategy;
 import io.waystation.replication.masterslave.SyncStrategy;
 import io.waystation.replication.raft.RaftStrategy;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.replication.ReplicationStrategy;
-import io.waystation.spi.transport.NodeTransport;
 import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.ResponseCode;
 

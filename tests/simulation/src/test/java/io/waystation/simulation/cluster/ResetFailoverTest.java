@@ -2,9 +2,9 @@ package io.waystation.simulation.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.waystation.internal.transport.NodeTransport;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.replication.ReplicationStrategy;
-import io.waystation.spi.transport.NodeTransport;
 import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.RequestCode;
 import io.waystation.wire.ResponseCode;

@@ -5,12 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.waystation.internal.store.BackupOrigin;
+import io.waystation.internal.store.GroupStore;
 import io.waystation.replication.masterslave.AsyncStrategy;
 import io.waystation.replication.masterslave.SyncStrategy;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.WaystationException;
-import io.waystation.spi.store.BackupOrigin;
-import io.waystation.spi.store.GroupStore;
 import io.waystation.store.lmdb.LmdbGroupStoreProvider;
 import io.waystation.store.lmdb.backup.Backup;
 import io.waystation.store.lmdb.backup.RestorePoint;

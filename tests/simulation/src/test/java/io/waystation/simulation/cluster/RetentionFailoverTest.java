@@ -7,10 +7,10 @@ import io.waystation.client.Producer;
 import io.waystation.client.ProducerOptions;
 import io.waystation.client.Puller;
 import io.waystation.client.Waystation;
+import io.waystation.internal.transport.NodeTransport;
 import io.waystation.replication.masterslave.AsyncStrategy;
 import io.waystation.replication.masterslave.SyncStrategy;
 import io.waystation.spi.replication.ReplicationStrategy;
-import io.waystation.spi.transport.NodeTransport;
 import io.waystation.wire.body.MessageQueue;
 
 import org.junit.jupiter.api.Tag;

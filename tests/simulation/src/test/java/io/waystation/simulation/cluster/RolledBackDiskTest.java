@@ -8,14 +8,14 @@ import io.waystation.broker.group.lifecycle.GroupStatus.Role;
 import io.waystation.broker.node.Broker;
 import io.waystation.broker.replica.QuarantinedTail;
 import io.waystation.broker.replica.RetainedStores;
+import io.waystation.internal.replication.RecoveryAlarms;
+import io.waystation.internal.transport.NodeTransport;
 import io.waystation.replication.masterslave.AsyncStrategy;
 import io.waystation.replication.masterslave.SyncStrategy;
 import io.waystation.replication.raft.RaftStrategy;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.Term;
-import io.waystation.spi.replication.RecoveryAlarms;
 import io.waystation.spi.replication.ReplicationStrategy;
-import io.waystation.spi.transport.NodeTransport;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;

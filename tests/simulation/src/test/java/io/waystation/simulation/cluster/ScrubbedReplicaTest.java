@@ -8,8 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.waystation.broker.node.Broker;
 import io.waystation.broker.replica.scrub.ScrubTarget;
 import io.waystation.broker.replica.scrub.Scrubber;
+import io.waystation.internal.env.ThreadEnvironment;
 import io.waystation.spi.NodeId;
-import io.waystation.spi.env.ThreadEnvironment;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;

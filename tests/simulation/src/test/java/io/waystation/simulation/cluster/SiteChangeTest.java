@@ -5,11 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.waystation.broker.replica.QuarantineDirectory;
+import io.waystation.internal.site.SiteConfiguration;
+import io.waystation.internal.site.SiteGroup;
+import io.waystation.internal.site.SiteKeys;
+import io.waystation.internal.site.SiteRole;
 import io.waystation.spi.NodeId;
-import io.waystation.spi.site.SiteConfiguration;
-import io.waystation.spi.site.SiteGroup;
-import io.waystation.spi.site.SiteKeys;
-import io.waystation.spi.site.SiteRole;
 import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.RequestCode;
 import io.waystation.wire.ResponseCode;

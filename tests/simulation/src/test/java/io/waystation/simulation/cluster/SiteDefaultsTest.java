@@ -3,12 +3,12 @@ package io.waystation.simulation.cluster;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.waystation.internal.site.SiteGroup;
+import io.waystation.internal.site.SiteRole;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.cluster.ClusterFeatures;
 import io.waystation.spi.cluster.FeatureLevel;
-import io.waystation.spi.site.SiteGroup;
-import io.waystation.spi.site.SiteRole;
 import io.waystation.wire.ResponseCode;
 
 import org.junit.jupiter.api.Tag;

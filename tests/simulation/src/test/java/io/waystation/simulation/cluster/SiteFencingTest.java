@@ -4,13 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.waystation.internal.site.SiteConfiguration;
+import io.waystation.internal.site.SiteGroup;
+import io.waystation.internal.site.SiteRole;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.cluster.ClusterFeatures;
 import io.waystation.spi.cluster.FeatureLevel;
-import io.waystation.spi.site.SiteConfiguration;
-import io.waystation.spi.site.SiteGroup;
-import io.waystation.spi.site.SiteRole;
 import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.ResponseCode;
 

@@ -5,14 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.waystation.broker.group.config.GroupSetup;
+import io.waystation.internal.site.DisasterRecovery;
+import io.waystation.internal.site.LogPoint;
+import io.waystation.internal.site.LogSource;
+import io.waystation.internal.site.SiteAuthority;
+import io.waystation.internal.site.SiteConfiguration;
+import io.waystation.internal.site.SiteGroup;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.replication.GroupOptions;
-import io.waystation.spi.site.DisasterRecovery;
-import io.waystation.spi.site.LogPoint;
-import io.waystation.spi.site.LogSource;
-import io.waystation.spi.site.SiteAuthority;
-import io.waystation.spi.site.SiteConfiguration;
-import io.waystation.spi.site.SiteGroup;
 import io.waystation.wire.ResponseCode;
 
 import org.junit.jupiter.api.Tag;

@@ -5,11 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.waystation.internal.site.DisasterRecovery;
+import io.waystation.internal.site.SiteGroup;
+import io.waystation.internal.site.SiteRole;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.WaystationException;
-import io.waystation.spi.site.DisasterRecovery;
-import io.waystation.spi.site.SiteGroup;
-import io.waystation.spi.site.SiteRole;
 import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.ResponseCode;
 

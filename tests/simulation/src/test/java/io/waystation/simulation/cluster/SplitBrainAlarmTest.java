@@ -3,7 +3,7 @@ package io.waystation.simulation.cluster;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
-import io.waystation.spi.site.SiteRole;
+import io.waystation.internal.site.SiteRole;
 import io.waystation.wire.ResponseCode;
 
 import org.junit.jupiter.api.Tag;

@@ -1,11 +1,11 @@
 package io.waystation.simulation.cluster;
 
+import io.waystation.internal.route.BrokerRoute;
+import io.waystation.internal.route.RouteRegistry;
 import io.waystation.simulation.embedded.EmbeddedCluster;
 import io.waystation.simulation.embedded.EmbeddedNode;
 import io.waystation.simulation.embedded.NodeApi;
 import io.waystation.spi.NodeId;
-import io.waystation.spi.route.BrokerRoute;
-import io.waystation.spi.route.RouteRegistry;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;

@@ -10,12 +10,12 @@ import io.waystation.drlink.lease.Vote;
 import io.waystation.drlink.net.LinkClient;
 import io.waystation.drlink.net.LinkKeys;
 import io.waystation.drlink.protocol.RemoteNode;
+import io.waystation.internal.site.DisasterRecovery;
+import io.waystation.internal.site.SiteEpoch;
+import io.waystation.internal.site.SiteRole;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.cluster.ClusterFeatures;
 import io.waystation.spi.cluster.FeatureLevel;
-import io.waystation.spi.site.DisasterRecovery;
-import io.waystation.spi.site.SiteEpoch;
-import io.waystation.spi.site.SiteRole;
 import io.waystation.store.lmdb.backup.Backup;
 import io.waystation.wire.ResponseCode;
 

@@ -5,12 +5,12 @@ import io.waystation.drill.cluster.TcpRelay;
 import io.waystation.drlink.DrLink;
 import io.waystation.drlink.LinkHost;
 import io.waystation.drlink.LinkOptions;
+import io.waystation.internal.site.SiteConfiguration;
+import io.waystation.internal.site.SiteKeys;
+import io.waystation.internal.tls.TlsFiles;
 import io.waystation.simulation.embedded.ReservedPorts;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.WaystationException;
-import io.waystation.spi.site.SiteConfiguration;
-import io.waystation.spi.site.SiteKeys;
-import io.waystation.spi.tls.TlsFiles;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;

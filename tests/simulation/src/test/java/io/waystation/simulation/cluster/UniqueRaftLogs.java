@@ -1,5 +1,6 @@
 package io.waystation.simulation.cluster;
 
+import io.waystation.internal.transport.NodeTransport;
 import io.waystation.raft.RaftLog;
 import io.waystation.raft.RaftLogListener;
 import io.waystation.raft.RaftLogOptions;
@@ -7,7 +8,6 @@ import io.waystation.raft.RaftLogs;
 import io.waystation.raft.engine.SofaRaftGroups;
 import io.waystation.spi.Term;
 import io.waystation.spi.log.MessageLog;
-import io.waystation.spi.transport.NodeTransport;
 import io.waystation.store.lmdb.LmdbGroupStoreProvider;
 
 import java.util.Map;

@@ -9,15 +9,15 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.waystation.internal.store.GroupStore;
+import io.waystation.internal.store.QueueIndex;
+import io.waystation.internal.store.QueueIndex.Limits;
+import io.waystation.internal.store.QueueIndex.QueueRead;
+import io.waystation.internal.store.StateChanges;
 import io.waystation.spi.WaystationException.Category;
 import io.waystation.spi.log.BatchRecord;
 import io.waystation.spi.log.EntryKind;
 import io.waystation.spi.log.FrameKind;
-import io.waystation.spi.store.GroupStore;
-import io.waystation.spi.store.QueueIndex;
-import io.waystation.spi.store.QueueIndex.Limits;
-import io.waystation.spi.store.QueueIndex.QueueRead;
-import io.waystation.spi.store.StateChanges;
 
 import org.junit.jupiter.api.Test;
 

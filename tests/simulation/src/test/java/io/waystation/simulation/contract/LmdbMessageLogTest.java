@@ -1,6 +1,6 @@
 package io.waystation.simulation.contract;
 
-import io.waystation.spi.store.GroupStoreProvider;
+import io.waystation.internal.store.GroupStoreProvider;
 import io.waystation.store.lmdb.LmdbGroupStoreProvider;
 
 import java.util.Map;

@@ -22,14 +22,14 @@ import io.waystation.broker.group.pop.PopListener;
 import io.waystation.broker.group.produce.SendCommand;
 import io.waystation.broker.group.retention.RetentionListener;
 import io.waystation.broker.single.SingleReplicationStrategy;
+import io.waystation.internal.env.ThreadEnvironment;
+import io.waystation.internal.store.GroupStore;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.Term;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.env.SerialExecutor;
-import io.waystation.spi.env.ThreadEnvironment;
 import io.waystation.spi.replication.ReplicaPorts;
-import io.waystation.spi.store.GroupStore;
 import io.waystation.store.lmdb.LmdbGroupStoreProvider;
 
 import org.junit.jupiter.api.Test;

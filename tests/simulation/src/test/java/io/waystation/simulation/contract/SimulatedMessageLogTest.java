@@ -1,8 +1,8 @@
 package io.waystation.simulation.contract;
 
+import io.waystation.internal.store.GroupStoreProvider;
 import io.waystation.simulation.store.DiskBehaviour;
 import io.waystation.simulation.store.SimulatedStores;
-import io.waystation.spi.store.GroupStoreProvider;
 
 class SimulatedMessageLogTest extends MessageLogContract {
     @Override

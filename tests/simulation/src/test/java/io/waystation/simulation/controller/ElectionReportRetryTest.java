@@ -11,6 +11,7 @@ import io.waystation.controller.protocol.Message.CommandRequest;
 import io.waystation.controller.protocol.Message.ElectionRecorded;
 import io.waystation.controller.protocol.NodeMastership;
 import io.waystation.controller.protocol.NodePorts;
+import io.waystation.internal.mastership.ReplicaIdentity;
 import io.waystation.simulation.env.DriftingClock;
 import io.waystation.simulation.env.EventLoop;
 import io.waystation.simulation.env.SimulatedEnvironment;
@@ -21,7 +22,6 @@ import io.waystation.spi.cluster.ClusterFeatures;
 import io.waystation.spi.cluster.ClusterId;
 import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.spi.mastership.LogEnd;
-import io.waystation.spi.mastership.ReplicaIdentity;
 
 import org.junit.jupiter.api.Test;
 

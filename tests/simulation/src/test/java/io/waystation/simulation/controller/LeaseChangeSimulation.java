@@ -7,6 +7,7 @@ import io.waystation.controller.GroupRecord;
 import io.waystation.controller.ReplaceConfiguration;
 import io.waystation.controller.Revision;
 import io.waystation.controller.lease.LeaseTimes;
+import io.waystation.internal.mastership.ReplicaIdentity;
 import io.waystation.simulation.env.DriftingClock;
 import io.waystation.simulation.env.EventLoop;
 import io.waystation.simulation.env.SimulatedEnvironment;
@@ -15,7 +16,6 @@ import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.mastership.LogEnd;
 import io.waystation.spi.mastership.Mastership;
-import io.waystation.spi.mastership.ReplicaIdentity;
 
 import java.util.ArrayList;
 import java.util.Collections;

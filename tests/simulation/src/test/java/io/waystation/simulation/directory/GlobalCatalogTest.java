@@ -11,6 +11,10 @@ import com.unboundid.ldap.listener.interceptor.InMemoryOperationInterceptor;
 import com.unboundid.ldap.sdk.Filter;
 import com.unboundid.ldap.sdk.SearchRequest;
 
+import io.waystation.internal.tls.CertificateIssuer;
+import io.waystation.internal.tls.Pem;
+import io.waystation.internal.tls.TlsContexts;
+import io.waystation.internal.tls.TlsIdentity;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.Role;
 import io.waystation.management.core.auth.Grant;
@@ -19,10 +23,6 @@ import io.waystation.management.core.auth.Session;
 import io.waystation.management.core.outbound.OutboundRequest;
 import io.waystation.management.security.directory.DirectorySettings;
 import io.waystation.management.security.directory.DirectorySettings.Kind;
-import io.waystation.spi.tls.CertificateIssuer;
-import io.waystation.spi.tls.Pem;
-import io.waystation.spi.tls.TlsContexts;
-import io.waystation.spi.tls.TlsIdentity;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

@@ -7,14 +7,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
 
+import io.waystation.internal.tls.CertificateIssuer;
+import io.waystation.internal.tls.Pem;
+import io.waystation.internal.tls.TlsContexts;
+import io.waystation.internal.tls.TlsIdentity;
 import io.waystation.management.core.auth.RoleMapping;
 import io.waystation.management.core.outbound.OutboundRequest;
 import io.waystation.management.security.oidc.OidcException;
 import io.waystation.management.security.oidc.OidcSettings;
-import io.waystation.spi.tls.CertificateIssuer;
-import io.waystation.spi.tls.Pem;
-import io.waystation.spi.tls.TlsContexts;
-import io.waystation.spi.tls.TlsIdentity;
 import io.waystation.system.server.TinyProxy;
 
 import org.junit.jupiter.api.Tag;

@@ -1,10 +1,10 @@
 package io.waystation.simulation.embedded;
 
-import io.waystation.spi.tls.NodeTls;
-import io.waystation.spi.tls.TlsAdmin;
-import io.waystation.spi.tls.TlsFiles;
-import io.waystation.spi.tls.TlsIdentity;
-import io.waystation.spi.transport.NodeTransport;
+import io.waystation.internal.tls.NodeTls;
+import io.waystation.internal.tls.TlsAdmin;
+import io.waystation.internal.tls.TlsFiles;
+import io.waystation.internal.tls.TlsIdentity;
+import io.waystation.internal.transport.NodeTransport;
 
 import java.util.Optional;
 import java.util.function.Supplier;

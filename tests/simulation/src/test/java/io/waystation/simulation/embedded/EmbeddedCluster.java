@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
+import io.waystation.internal.transport.NodeTransport;
 import io.waystation.simulation.cluster.RawClient;
 import io.waystation.spi.cluster.FeatureLevel;
-import io.waystation.spi.transport.NodeTransport;
 import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.ResponseCode;
 

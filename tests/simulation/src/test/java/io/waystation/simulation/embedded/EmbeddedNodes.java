@@ -3,10 +3,10 @@ package io.waystation.simulation.embedded;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.waystation.drill.cluster.TcpRelay;
+import io.waystation.internal.tls.NodeTls;
+import io.waystation.internal.topology.ClusterTopology;
+import io.waystation.internal.topology.Topology;
 import io.waystation.nameserver.LocalNameServer;
-import io.waystation.spi.tls.NodeTls;
-import io.waystation.spi.topology.ClusterTopology;
-import io.waystation.spi.topology.Topology;
 
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,8 +1,8 @@
 package io.waystation.simulation.embedded;
 
+import io.waystation.internal.store.GroupStore;
+import io.waystation.internal.store.GroupStoreProvider;
 import io.waystation.spi.log.MessageLog;
-import io.waystation.spi.store.GroupStore;
-import io.waystation.spi.store.GroupStoreProvider;
 
 import java.time.Duration;
 import java.util.ArrayList;

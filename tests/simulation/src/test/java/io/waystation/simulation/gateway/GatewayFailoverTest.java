@@ -10,7 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
-import io.waystation.spi.access.ClientPort.State;
+import io.waystation.internal.access.ClientPort.State;
 import io.waystation.spi.protocol.topic.ReceiveRequest;
 import io.waystation.spi.protocol.topic.SendResult;
 import io.waystation.spi.protocol.topic.TopicDelivery;

@@ -2,18 +2,18 @@ package io.waystation.simulation.gateway;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
+import io.waystation.internal.access.AccessRules;
+import io.waystation.internal.access.ClientAccess;
+import io.waystation.internal.access.ClientPort;
+import io.waystation.internal.access.ClientPorts;
+import io.waystation.internal.route.RouteRegistry;
+import io.waystation.internal.tls.NodeTls;
+import io.waystation.internal.transport.NodeTransport;
 import io.waystation.simulation.embedded.EmbeddedNode;
 import io.waystation.simulation.embedded.EmbeddedNodes;
 import io.waystation.simulation.embedded.NodeApi;
 import io.waystation.spi.GroupName;
-import io.waystation.spi.access.AccessRules;
-import io.waystation.spi.access.ClientAccess;
-import io.waystation.spi.access.ClientPort;
-import io.waystation.spi.access.ClientPorts;
 import io.waystation.spi.protocol.ProtocolProvider;
-import io.waystation.spi.route.RouteRegistry;
-import io.waystation.spi.tls.NodeTls;
-import io.waystation.spi.transport.NodeTransport;
 
 import org.jspecify.annotations.Nullable;
 

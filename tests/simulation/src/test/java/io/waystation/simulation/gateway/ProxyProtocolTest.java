@@ -2,9 +2,9 @@ package io.waystation.simulation.gateway;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.waystation.internal.access.ClientAccess;
 import io.waystation.nameserver.LocalNameServer;
 import io.waystation.simulation.embedded.NodeApi;
-import io.waystation.spi.access.ClientAccess;
 import io.waystation.system.wire.RawConnection;
 import io.waystation.wire.RequestCode;
 

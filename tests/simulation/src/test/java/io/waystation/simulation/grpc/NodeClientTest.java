@@ -2,8 +2,8 @@ package io.waystation.simulation.grpc;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.waystation.internal.tls.TlsPolicy;
 import io.waystation.simulation.gateway.Gateways;
-import io.waystation.spi.tls.TlsPolicy;
 
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;

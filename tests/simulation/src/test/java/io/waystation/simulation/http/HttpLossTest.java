@@ -12,9 +12,9 @@ import io.waystation.client.Producer;
 import io.waystation.client.ProducerOptions;
 import io.waystation.client.Waystation;
 import io.waystation.http.HttpProtocol;
+import io.waystation.internal.route.TopicRoute;
 import io.waystation.simulation.cluster.RawClient;
 import io.waystation.simulation.gateway.Gateways;
-import io.waystation.spi.route.TopicRoute;
 import io.waystation.wire.body.TopicConfig;
 
 import org.junit.jupiter.api.AfterAll;

@@ -7,11 +7,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 
 import io.waystation.http.HttpProtocol;
+import io.waystation.internal.access.ClientPort;
+import io.waystation.internal.route.TopicRoute;
 import io.waystation.simulation.embedded.NodeApi;
 import io.waystation.simulation.gateway.Gateways;
 import io.waystation.spi.GroupName;
-import io.waystation.spi.access.ClientPort;
-import io.waystation.spi.route.TopicRoute;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;

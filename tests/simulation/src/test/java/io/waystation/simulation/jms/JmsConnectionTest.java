@@ -56,9 +56,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.waystation.broker.jms.session.Caller;
 import io.waystation.broker.jms.store.Table;
-import io.waystation.spi.access.ClientRights;
-import io.waystation.spi.access.Permission;
-import io.waystation.spi.access.Permissions;
+import io.waystation.internal.access.ClientRights;
+import io.waystation.internal.access.Permission;
+import io.waystation.internal.access.Permissions;
 import io.waystation.wire.jms.JmsAddress;
 import io.waystation.wire.jms.JmsCommand;
 import io.waystation.wire.jms.JmsError;

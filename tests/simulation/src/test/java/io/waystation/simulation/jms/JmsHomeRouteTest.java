@@ -3,14 +3,14 @@ package io.waystation.simulation.jms;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.waystation.internal.certificate.ClientCertificates;
+import io.waystation.internal.tls.NodeTls;
 import io.waystation.management.ManagementException;
 import io.waystation.management.core.connect.Cluster;
 import io.waystation.management.messaging.jms.JmsCalls;
 import io.waystation.nameserver.LocalNameServer;
 import io.waystation.simulation.embedded.EmbeddedCluster;
 import io.waystation.simulation.embedded.EmbeddedCluster.Shape;
-import io.waystation.spi.certificate.ClientCertificates;
-import io.waystation.spi.tls.NodeTls;
 import io.waystation.wire.jms.JmsCommand;
 import io.waystation.wire.jms.JmsFields;
 

@@ -30,12 +30,12 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.waystation.broker.jms.store.Table;
+import io.waystation.internal.store.GroupStore;
+import io.waystation.internal.store.StateTable;
 import io.waystation.simulation.Seeds;
 import io.waystation.simulation.replication.DelayedStrategy;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.cluster.FeatureLevel;
-import io.waystation.spi.store.GroupStore;
-import io.waystation.spi.store.StateTable;
 import io.waystation.wire.WireException;
 import io.waystation.wire.jms.JmsAddress;
 import io.waystation.wire.jms.JmsFields;

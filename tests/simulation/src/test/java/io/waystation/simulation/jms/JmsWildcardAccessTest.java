@@ -19,10 +19,10 @@ import static io.waystation.wire.jms.JmsOperation.UNSUBSCRIBE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.waystation.broker.jms.session.Caller;
-import io.waystation.spi.access.AccessRules;
-import io.waystation.spi.access.ClientRights;
-import io.waystation.spi.access.Permission;
-import io.waystation.spi.access.Permissions;
+import io.waystation.internal.access.AccessRules;
+import io.waystation.internal.access.ClientRights;
+import io.waystation.internal.access.Permission;
+import io.waystation.internal.access.Permissions;
 import io.waystation.wire.jms.DestinationPattern;
 import io.waystation.wire.jms.JmsAddress;
 import io.waystation.wire.jms.JmsError;

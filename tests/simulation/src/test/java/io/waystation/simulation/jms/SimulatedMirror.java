@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.waystation.broker.group.site.SiteGate;
 import io.waystation.broker.group.site.SiteSetup;
+import io.waystation.internal.site.LogPoint;
 import io.waystation.spi.log.BatchRecord;
 import io.waystation.spi.log.EntryKind;
-import io.waystation.spi.site.LogPoint;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;

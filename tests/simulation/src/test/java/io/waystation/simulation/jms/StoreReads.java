@@ -1,9 +1,9 @@
 package io.waystation.simulation.jms;
 
 import io.waystation.broker.jms.store.Table;
-import io.waystation.spi.store.GroupStore;
-import io.waystation.spi.store.MessageFinder;
-import io.waystation.spi.store.StateTable;
+import io.waystation.internal.store.GroupStore;
+import io.waystation.internal.store.MessageFinder;
+import io.waystation.internal.store.StateTable;
 
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;

@@ -3,9 +3,9 @@ package io.waystation.simulation.limits;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
+import io.waystation.internal.route.BrokerRoute;
+import io.waystation.internal.route.TopicRoute;
 import io.waystation.spi.GroupName;
-import io.waystation.spi.route.BrokerRoute;
-import io.waystation.spi.route.TopicRoute;
 import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.RequestCode;
 import io.waystation.wire.ResponseCode;

@@ -3,8 +3,8 @@ package io.waystation.simulation.limits;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.waystation.broker.replica.RestoredTopics;
-import io.waystation.spi.store.BackupTopics;
-import io.waystation.spi.store.QueueIndex;
+import io.waystation.internal.store.BackupTopics;
+import io.waystation.internal.store.QueueIndex;
 import io.waystation.store.lmdb.LmdbGroupStoreProvider;
 
 import org.junit.jupiter.api.Test;

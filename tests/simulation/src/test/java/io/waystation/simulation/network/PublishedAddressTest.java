@@ -8,6 +8,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
+import io.waystation.internal.route.BrokerRoute;
+import io.waystation.internal.route.PublishedAddress;
+import io.waystation.internal.transport.NodeTransport;
 import io.waystation.jms.WaystationConnectionFactory;
 import io.waystation.simulation.cluster.RawClient;
 import io.waystation.simulation.embedded.EmbeddedCluster;
@@ -19,9 +22,6 @@ import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.Term;
 import io.waystation.spi.cluster.FeatureLevel;
-import io.waystation.spi.route.BrokerRoute;
-import io.waystation.spi.route.PublishedAddress;
-import io.waystation.spi.transport.NodeTransport;
 import io.waystation.system.server.HaProxy;
 import io.waystation.wire.ResponseCode;
 import io.waystation.wire.net.CallException;

@@ -9,11 +9,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 
+import io.waystation.internal.alarm.NodeAlarmSource;
 import io.waystation.simulation.embedded.ApiPort;
 import io.waystation.simulation.embedded.EmbeddedCluster;
 import io.waystation.simulation.embedded.EmbeddedNode;
 import io.waystation.simulation.embedded.NodeApi;
-import io.waystation.spi.alarm.NodeAlarmSource;
 import io.waystation.spi.alarm.ReplicaAlarm;
 import io.waystation.system.server.FastApiWebHook;
 

@@ -4,12 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
+import io.waystation.internal.alarm.NodeAlarmSource;
 import io.waystation.management.core.rpc.NodeCall;
 import io.waystation.management.core.rpc.NodeCalls;
 import io.waystation.simulation.embedded.EmbeddedCluster;
 import io.waystation.simulation.embedded.EmbeddedNode;
 import io.waystation.simulation.embedded.NodeApi;
-import io.waystation.spi.alarm.NodeAlarmSource;
 import io.waystation.spi.alarm.ReplicaAlarm;
 
 import org.junit.jupiter.api.Test;

@@ -8,10 +8,10 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 
+import io.waystation.internal.tls.Pem;
+import io.waystation.internal.tls.TlsIdentity;
 import io.waystation.simulation.embedded.NodeApi;
 import io.waystation.simulation.site.SiteNodes;
-import io.waystation.spi.tls.Pem;
-import io.waystation.spi.tls.TlsIdentity;
 import io.waystation.system.server.DiskImage;
 import io.waystation.system.server.RsyslogServer;
 import io.waystation.system.server.RsyslogServer.Message;

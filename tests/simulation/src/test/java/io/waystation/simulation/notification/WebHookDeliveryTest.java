@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
+import io.waystation.internal.alarm.NodeAlarmSource;
 import io.waystation.simulation.embedded.NodeApi;
 import io.waystation.simulation.site.SiteNodes;
-import io.waystation.spi.alarm.NodeAlarmSource;
 import io.waystation.spi.alarm.ReplicaAlarm;
 import io.waystation.system.server.FastApiWebHook;
 

@@ -7,10 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
+import io.waystation.internal.store.BackupSettings;
 import io.waystation.simulation.embedded.NodeApi;
 import io.waystation.simulation.site.SiteNodes;
 import io.waystation.spi.WaystationException;
-import io.waystation.spi.store.BackupSettings;
 import io.waystation.system.server.SeaweedServer;
 import io.waystation.system.server.TinyProxy;
 

@@ -9,12 +9,12 @@ import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
 
+import io.waystation.internal.tls.CertificateIssuer;
+import io.waystation.internal.tls.Pem;
+import io.waystation.internal.tls.TlsContexts;
+import io.waystation.internal.tls.TlsIdentity;
 import io.waystation.simulation.embedded.NodeApi;
 import io.waystation.simulation.site.SiteNodes;
-import io.waystation.spi.tls.CertificateIssuer;
-import io.waystation.spi.tls.Pem;
-import io.waystation.spi.tls.TlsContexts;
-import io.waystation.spi.tls.TlsIdentity;
 import io.waystation.system.server.TinyProxy;
 
 import org.junit.jupiter.api.AfterEach;

@@ -7,13 +7,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 
 import io.waystation.drill.cluster.FreePorts;
+import io.waystation.internal.access.OpenConnections;
+import io.waystation.internal.health.ClientPortHealth;
+import io.waystation.internal.tls.CertificateIssuer;
 import io.waystation.management.service.Management;
 import io.waystation.simulation.embedded.EmbeddedCluster;
 import io.waystation.simulation.embedded.EmbeddedNode;
 import io.waystation.spi.GroupName;
-import io.waystation.spi.access.OpenConnections;
-import io.waystation.spi.health.ClientPortHealth;
-import io.waystation.spi.tls.CertificateIssuer;
 
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;

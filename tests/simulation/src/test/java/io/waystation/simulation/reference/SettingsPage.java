@@ -1,9 +1,9 @@
 package io.waystation.simulation.reference;
 
 import io.waystation.controller.options.ConfigurationCatalogue;
+import io.waystation.internal.settings.catalog.SettingsCatalog;
 import io.waystation.spi.settings.Scope;
 import io.waystation.spi.settings.Setting;
-import io.waystation.spi.settings.catalog.SettingsCatalog;
 
 import java.util.List;
 import java.util.stream.Stream;

@@ -8,12 +8,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
+import io.waystation.internal.store.BackupSource;
 import io.waystation.launcher.node.Restore;
 import io.waystation.launcher.node.StoredBackups;
 import io.waystation.simulation.embedded.EmbeddedCluster;
 import io.waystation.simulation.embedded.EmbeddedCluster.Shape;
 import io.waystation.simulation.embedded.NodeApi;
-import io.waystation.spi.store.BackupSource;
 import io.waystation.store.lmdb.env.Directories;
 
 import org.junit.jupiter.api.AfterEach;

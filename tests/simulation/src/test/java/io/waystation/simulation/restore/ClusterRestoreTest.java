@@ -7,13 +7,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
+import io.waystation.internal.site.SiteConfigurations;
+import io.waystation.internal.site.SiteGroups;
+import io.waystation.internal.site.SiteKeys;
+import io.waystation.internal.tls.CertificateIssuer;
 import io.waystation.simulation.embedded.EmbeddedCluster;
 import io.waystation.simulation.embedded.EmbeddedCluster.Shape;
 import io.waystation.simulation.embedded.NodeApi;
-import io.waystation.spi.site.SiteConfigurations;
-import io.waystation.spi.site.SiteGroups;
-import io.waystation.spi.site.SiteKeys;
-import io.waystation.spi.tls.CertificateIssuer;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -6,10 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.waystation.internal.store.StagedRestore;
 import io.waystation.simulation.embedded.EmbeddedCluster;
 import io.waystation.simulation.embedded.EmbeddedCluster.Shape;
 import io.waystation.simulation.embedded.EmbeddedNode;
-import io.waystation.spi.store.StagedRestore;
 import io.waystation.system.server.DiskImage;
 
 import org.junit.jupiter.api.AfterEach;

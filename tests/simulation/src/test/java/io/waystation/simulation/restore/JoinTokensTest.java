@@ -9,11 +9,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
+import io.waystation.internal.transport.NodeTransport;
 import io.waystation.simulation.embedded.ApiPort;
 import io.waystation.simulation.embedded.EmbeddedCluster;
 import io.waystation.simulation.embedded.EmbeddedCluster.Shape;
 import io.waystation.simulation.embedded.EmbeddedNode;
-import io.waystation.spi.transport.NodeTransport;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

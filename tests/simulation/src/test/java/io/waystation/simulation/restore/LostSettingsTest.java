@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.waystation.internal.site.SiteConfiguration;
+import io.waystation.internal.transport.NodeTransport;
 import io.waystation.launcher.config.SettingsFile;
 import io.waystation.simulation.embedded.ApiPort;
 import io.waystation.simulation.embedded.EmbeddedCluster;
@@ -12,8 +14,6 @@ import io.waystation.simulation.embedded.EmbeddedCluster.Shape;
 import io.waystation.simulation.embedded.EmbeddedNode;
 import io.waystation.simulation.embedded.EmbeddedNodes;
 import io.waystation.simulation.embedded.NodeApi;
-import io.waystation.spi.site.SiteConfiguration;
-import io.waystation.spi.transport.NodeTransport;
 import io.waystation.system.server.DiskImage;
 
 import org.junit.jupiter.api.Tag;

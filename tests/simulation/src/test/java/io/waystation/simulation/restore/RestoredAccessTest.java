@@ -8,12 +8,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
+import io.waystation.internal.store.BackupSettings;
 import io.waystation.simulation.cluster.RawClient;
 import io.waystation.simulation.embedded.EmbeddedCluster;
 import io.waystation.simulation.embedded.EmbeddedCluster.Shape;
 import io.waystation.simulation.embedded.EmbeddedNode;
 import io.waystation.simulation.embedded.NodeApi;
-import io.waystation.spi.store.BackupSettings;
 import io.waystation.store.lmdb.env.Directories;
 import io.waystation.wire.ResponseCode;
 

@@ -2,9 +2,9 @@ package io.waystation.simulation.restore;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
+import io.waystation.internal.store.BackupSettings;
 import io.waystation.simulation.embedded.EmbeddedCluster;
 import io.waystation.simulation.embedded.NodeApi;
-import io.waystation.spi.store.BackupSettings;
 
 import java.io.IOException;
 import java.nio.file.Files;

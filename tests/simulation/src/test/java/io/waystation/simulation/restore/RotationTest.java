@@ -9,14 +9,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
+import io.waystation.internal.transport.ClusterSecret;
+import io.waystation.internal.transport.NodeTransport;
 import io.waystation.simulation.embedded.ApiPort;
 import io.waystation.simulation.embedded.DataSearch;
 import io.waystation.simulation.embedded.EmbeddedCluster;
 import io.waystation.simulation.embedded.EmbeddedCluster.Shape;
 import io.waystation.simulation.embedded.EmbeddedNode;
 import io.waystation.simulation.embedded.NodeApi;
-import io.waystation.spi.transport.ClusterSecret;
-import io.waystation.spi.transport.NodeTransport;
 import io.waystation.system.server.DiskImage;
 
 import org.junit.jupiter.api.Tag;

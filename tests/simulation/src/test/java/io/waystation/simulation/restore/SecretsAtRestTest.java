@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.waystation.internal.access.ClientAccess;
+import io.waystation.internal.transport.NodeTransport;
 import io.waystation.management.monitoring.alert.NodeAlarms;
 import io.waystation.simulation.embedded.ApiPort;
 import io.waystation.simulation.embedded.DataSearch;
@@ -13,9 +15,7 @@ import io.waystation.simulation.embedded.EmbeddedCluster;
 import io.waystation.simulation.embedded.EmbeddedCluster.Shape;
 import io.waystation.simulation.embedded.EmbeddedNode;
 import io.waystation.simulation.embedded.NodeApi;
-import io.waystation.spi.access.ClientAccess;
 import io.waystation.spi.alarm.ReplicaAlarm;
-import io.waystation.spi.transport.NodeTransport;
 import io.waystation.wire.Credentials;
 
 import org.junit.jupiter.api.Tag;

@@ -8,11 +8,11 @@ import io.waystation.broker.group.GroupFixture;
 import io.waystation.broker.group.format.Deletion;
 import io.waystation.broker.group.format.TopicSettings;
 import io.waystation.broker.group.retention.PolicyCommands;
+import io.waystation.internal.settings.data.TopicPolicy;
 import io.waystation.management.messaging.retention.PolicyEdits;
 import io.waystation.simulation.retention.Model.Reader;
 import io.waystation.simulation.retention.Model.Topic;
 import io.waystation.spi.alarm.ReplicaAlarm;
-import io.waystation.spi.settings.data.TopicPolicy;
 
 import java.util.List;
 import java.util.Map;

@@ -15,13 +15,13 @@ import io.waystation.broker.group.readers.AnnouncedReaders;
 import io.waystation.broker.group.retention.TrimHold;
 import io.waystation.broker.group.retention.TrimHolds;
 import io.waystation.broker.memory.MemoryGroupStore;
+import io.waystation.internal.store.QueueIndex;
 import io.waystation.simulation.retention.Model.Message;
 import io.waystation.simulation.retention.Model.Queue;
 import io.waystation.simulation.retention.Model.Topic;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.log.MessageEntry;
-import io.waystation.spi.store.QueueIndex;
 import io.waystation.wire.message.StoredMessage;
 
 import java.nio.ByteBuffer;

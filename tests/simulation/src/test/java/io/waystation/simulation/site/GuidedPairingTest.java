@@ -8,12 +8,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
+import io.waystation.internal.route.RouteRegistry;
+import io.waystation.internal.tls.Pem;
+import io.waystation.internal.tls.TlsPolicy;
+import io.waystation.internal.transport.NodeTransport;
 import io.waystation.simulation.embedded.NodeApi;
 import io.waystation.spi.GroupName;
-import io.waystation.spi.route.RouteRegistry;
-import io.waystation.spi.tls.Pem;
-import io.waystation.spi.tls.TlsPolicy;
-import io.waystation.spi.transport.NodeTransport;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

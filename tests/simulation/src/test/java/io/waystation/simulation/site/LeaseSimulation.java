@@ -6,12 +6,12 @@ import io.waystation.drlink.lease.SiteQuorum;
 import io.waystation.drlink.lease.Vote;
 import io.waystation.drlink.stream.Confirmation;
 import io.waystation.drlink.sync.ModeController;
+import io.waystation.internal.site.LogPoint;
+import io.waystation.internal.site.SiteAuthority;
+import io.waystation.internal.site.SiteEpoch;
+import io.waystation.internal.site.SiteRole;
+import io.waystation.internal.site.SiteStatus;
 import io.waystation.simulation.env.EventLoop;
-import io.waystation.spi.site.LogPoint;
-import io.waystation.spi.site.SiteAuthority;
-import io.waystation.spi.site.SiteEpoch;
-import io.waystation.spi.site.SiteRole;
-import io.waystation.spi.site.SiteStatus;
 import io.waystation.spi.text.Text;
 
 import java.util.ArrayList;

@@ -10,9 +10,9 @@ import io.waystation.drlink.net.LinkServer;
 import io.waystation.drlink.net.PacketReader;
 import io.waystation.drlink.protocol.Bandwidth;
 import io.waystation.drlink.protocol.RecordStream;
+import io.waystation.internal.site.LogPoint;
+import io.waystation.internal.site.LogSource;
 import io.waystation.spi.GroupName;
-import io.waystation.spi.site.LogPoint;
-import io.waystation.spi.site.LogSource;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

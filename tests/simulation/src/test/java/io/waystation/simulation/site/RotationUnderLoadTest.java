@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
+import io.waystation.internal.transport.NodeTransport;
 import io.waystation.simulation.cluster.RawClient;
 import io.waystation.simulation.embedded.NodeApi;
-import io.waystation.spi.transport.NodeTransport;
 import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.ResponseCode;
 

@@ -7,16 +7,16 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.waystation.internal.site.DisasterRecovery;
+import io.waystation.internal.site.SharedSettings;
+import io.waystation.internal.site.SiteConfiguration;
+import io.waystation.internal.site.SiteGroups;
+import io.waystation.internal.site.SiteKeys;
+import io.waystation.internal.site.SiteStatus;
+import io.waystation.internal.tls.CertificateIssuer;
 import io.waystation.simulation.cluster.RawClient;
 import io.waystation.simulation.embedded.EmbeddedNode;
 import io.waystation.simulation.embedded.EmbeddedNodes;
-import io.waystation.spi.site.DisasterRecovery;
-import io.waystation.spi.site.SharedSettings;
-import io.waystation.spi.site.SiteConfiguration;
-import io.waystation.spi.site.SiteGroups;
-import io.waystation.spi.site.SiteKeys;
-import io.waystation.spi.site.SiteStatus;
-import io.waystation.spi.tls.CertificateIssuer;
 import io.waystation.wire.ResponseCode;
 
 import org.junit.jupiter.api.AfterEach;

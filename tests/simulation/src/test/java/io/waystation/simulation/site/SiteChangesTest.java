@@ -9,9 +9,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
-import io.waystation.spi.site.SiteConfiguration;
-import io.waystation.spi.site.SiteConfigurations;
-import io.waystation.spi.site.SiteKeys;
+import io.waystation.internal.site.SiteConfiguration;
+import io.waystation.internal.site.SiteConfigurations;
+import io.waystation.internal.site.SiteKeys;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

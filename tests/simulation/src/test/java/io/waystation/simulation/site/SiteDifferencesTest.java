@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
-import io.waystation.spi.tls.Pem;
+import io.waystation.internal.tls.Pem;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;

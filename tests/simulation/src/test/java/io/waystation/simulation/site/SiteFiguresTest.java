@@ -7,10 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 
+import io.waystation.internal.site.SiteGroups;
 import io.waystation.management.monitoring.metrics.Measure;
 import io.waystation.management.monitoring.metrics.PrimaryChange;
 import io.waystation.management.monitoring.metrics.Timeline;
-import io.waystation.spi.site.SiteGroups;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

@@ -6,7 +6,7 @@ import io.waystation.drlink.lease.Ballot;
 import io.waystation.drlink.lease.SiteVoter;
 import io.waystation.drlink.lease.Vote;
 import io.waystation.drlink.lease.VoteFiles;
-import io.waystation.spi.site.SiteEpoch;
+import io.waystation.internal.site.SiteEpoch;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.waystation.broker.replica.NodeQuarantine;
-import io.waystation.spi.env.ThreadEnvironment;
+import io.waystation.internal.env.ThreadEnvironment;
 import io.waystation.store.lmdb.LmdbGroupStoreProvider;
 
 import org.junit.jupiter.api.Tag;

@@ -16,7 +16,7 @@ import io.waystation.drlink.protocol.GroupReport;
 import io.waystation.drlink.protocol.ModeReport;
 import io.waystation.drlink.protocol.NodeReport;
 import io.waystation.drlink.protocol.RemoteNode;
-import io.waystation.spi.site.SiteEpoch;
+import io.waystation.internal.site.SiteEpoch;
 import io.waystation.spi.text.Text;
 
 import org.junit.jupiter.api.Test;

@@ -1,6 +1,6 @@
 package io.waystation.store.lmdb;
 
-import io.waystation.spi.store.GroupStore;
+import io.waystation.internal.store.GroupStore;
 
 /** Lets tests in other packages observe a store's in-memory cache of recent records. */
 public final class StoreCache {

@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.waystation.drill.cluster.TcpRelay;
 import io.waystation.drill.cluster.TcpRelay.Direction;
+import io.waystation.internal.transport.ChannelListener;
+import io.waystation.internal.transport.NodeChannel;
 import io.waystation.spi.NodeId;
-import io.waystation.spi.transport.ChannelListener;
-import io.waystation.spi.transport.NodeChannel;
 import io.waystation.transport.TcpTransport;
 
 import org.junit.jupiter.api.AfterEach;

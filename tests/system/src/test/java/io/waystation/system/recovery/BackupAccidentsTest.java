@@ -12,7 +12,7 @@ import io.waystation.client.Message;
 import io.waystation.client.Producer;
 import io.waystation.client.ProducerOptions;
 import io.waystation.client.Waystation;
-import io.waystation.spi.store.BackupSettings;
+import io.waystation.internal.store.BackupSettings;
 import io.waystation.system.drill.Runbook;
 import io.waystation.system.drill.TestCluster;
 import io.waystation.system.server.CommandLine;

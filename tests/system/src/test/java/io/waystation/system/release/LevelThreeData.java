@@ -3,8 +3,8 @@ package io.waystation.system.release;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.waystation.spi.tls.CertificateIssuer;
-import io.waystation.spi.tls.Pem;
+import io.waystation.internal.tls.CertificateIssuer;
+import io.waystation.internal.tls.Pem;
 
 import java.nio.charset.StandardCharsets;
 import java.util.List;

@@ -7,9 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.waystation.apiclient.ApiClient;
 import io.waystation.client.ClientOptions;
-import io.waystation.spi.tls.CertificateIssuer;
-import io.waystation.spi.tls.Pem;
-import io.waystation.spi.tls.TlsIdentity;
+import io.waystation.internal.tls.CertificateIssuer;
+import io.waystation.internal.tls.Pem;
+import io.waystation.internal.tls.TlsIdentity;
 import io.waystation.system.client.ClientVersion;
 import io.waystation.system.drill.PlannedLoad;
 import io.waystation.system.drill.TestCluster;

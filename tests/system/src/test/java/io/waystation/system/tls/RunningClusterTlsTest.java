@@ -7,8 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.waystation.apiclient.ApiClient;
 import io.waystation.client.ClientOptions;
-import io.waystation.spi.tls.Pem;
-import io.waystation.spi.tls.TlsIdentity;
+import io.waystation.internal.tls.Pem;
+import io.waystation.internal.tls.TlsIdentity;
 import io.waystation.system.drill.PlannedLoad;
 import io.waystation.system.drill.TestCluster;
 import io.waystation.system.server.CommandLine;

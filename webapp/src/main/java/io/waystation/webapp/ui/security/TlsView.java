@@ -12,12 +12,12 @@ import com.vaadin.flow.router.Route;
 import com.vaadin.flow.server.streams.DownloadHandler;
 import com.vaadin.flow.server.streams.DownloadResponse;
 
+import io.waystation.internal.tls.CertificateInfo;
+import io.waystation.internal.tls.RouteEncryption;
+import io.waystation.internal.tls.TlsPolicy;
+import io.waystation.internal.tls.TlsStatus;
 import io.waystation.management.security.tls.TlsActions;
 import io.waystation.management.service.Operator;
-import io.waystation.spi.tls.CertificateInfo;
-import io.waystation.spi.tls.RouteEncryption;
-import io.waystation.spi.tls.TlsPolicy;
-import io.waystation.spi.tls.TlsStatus;
 import io.waystation.webapp.ui.DataGrid;
 import io.waystation.webapp.ui.Form;
 import io.waystation.webapp.ui.LiveView;

@@ -1,7 +1,7 @@
 package io.waystation.broker.group.config;
 
-import io.waystation.spi.settings.catalog.SettingsCatalog;
-import io.waystation.spi.settings.data.DefaultAge;
+import io.waystation.internal.settings.catalog.SettingsCatalog;
+import io.waystation.internal.settings.data.DefaultAge;
 
 import java.util.Map;
 import java.util.concurrent.TimeUnit;

@@ -4,10 +4,10 @@ import io.waystation.broker.group.command.Refusal;
 import io.waystation.broker.group.format.Names;
 import io.waystation.broker.group.format.TopicSettings;
 import io.waystation.broker.group.health.DiskUsage;
+import io.waystation.internal.access.SystemGroups;
+import io.waystation.internal.log.MessageLimits;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
-import io.waystation.spi.access.SystemGroups;
-import io.waystation.spi.log.MessageLimits;
 import io.waystation.spi.replication.GroupOptions;
 
 import org.jspecify.annotations.Nullable;

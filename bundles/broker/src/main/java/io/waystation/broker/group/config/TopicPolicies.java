@@ -1,7 +1,7 @@
 package io.waystation.broker.group.config;
 
 import io.waystation.broker.group.format.Names;
-import io.waystation.spi.settings.data.TopicPolicy;
+import io.waystation.internal.settings.data.TopicPolicy;
 
 import java.util.Comparator;
 import java.util.List;

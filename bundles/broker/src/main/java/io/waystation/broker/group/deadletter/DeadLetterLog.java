@@ -11,10 +11,10 @@ import io.waystation.broker.group.metadata.OffsetWriter;
 import io.waystation.broker.group.produce.SendEffect;
 import io.waystation.broker.group.state.GroupView;
 import io.waystation.broker.group.state.Overlay;
+import io.waystation.internal.store.GroupStore;
+import io.waystation.internal.store.QueueIndex;
 import io.waystation.spi.log.BatchBuilder;
 import io.waystation.spi.log.EntryKind;
-import io.waystation.spi.store.GroupStore;
-import io.waystation.spi.store.QueueIndex;
 
 import java.util.function.BooleanSupplier;
 

@@ -1,6 +1,6 @@
 package io.waystation.broker.group.format;
 
-import io.waystation.spi.store.MessageFinder;
+import io.waystation.internal.store.MessageFinder;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,10 +1,10 @@
 package io.waystation.broker.group.format;
 
+import io.waystation.internal.store.StateChanges;
 import io.waystation.spi.Check;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.log.BatchBuilder;
 import io.waystation.spi.log.EntryKind;
-import io.waystation.spi.store.StateChanges;
 
 import java.nio.ByteBuffer;
 

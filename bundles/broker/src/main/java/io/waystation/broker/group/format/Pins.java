@@ -1,6 +1,6 @@
 package io.waystation.broker.group.format;
 
-import io.waystation.spi.store.PinLists;
+import io.waystation.internal.store.PinLists;
 
 import java.nio.ByteBuffer;
 import java.util.List;

@@ -1,10 +1,10 @@
 package io.waystation.broker.group.format;
 
+import io.waystation.internal.store.GroupStore;
+import io.waystation.internal.store.StateChanges;
+import io.waystation.internal.store.StateTable;
 import io.waystation.spi.log.BatchRecord;
 import io.waystation.spi.log.EntryKind;
-import io.waystation.spi.store.GroupStore;
-import io.waystation.spi.store.StateChanges;
-import io.waystation.spi.store.StateTable;
 
 import java.nio.ByteBuffer;
 import java.util.Map;

@@ -1,13 +1,13 @@
 package io.waystation.broker.group.format;
 
+import io.waystation.internal.replication.KeptMessage;
+import io.waystation.internal.replication.KeptMessage.Kind;
+import io.waystation.internal.store.GroupStore;
+import io.waystation.internal.store.StoreDamagedException;
 import io.waystation.spi.Term;
 import io.waystation.spi.log.BatchRecord;
 import io.waystation.spi.log.EntryKind;
 import io.waystation.spi.log.MessageEntry;
-import io.waystation.spi.replication.KeptMessage;
-import io.waystation.spi.replication.KeptMessage.Kind;
-import io.waystation.spi.store.GroupStore;
-import io.waystation.spi.store.StoreDamagedException;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package io.waystation.broker.group.format;
 
-import io.waystation.spi.store.StateChanges;
-import io.waystation.spi.store.StateTable;
+import io.waystation.internal.store.StateChanges;
+import io.waystation.internal.store.StateTable;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,6 @@
 package io.waystation.broker.group.format;
 
-import io.waystation.spi.store.StateChanges;
+import io.waystation.internal.store.StateChanges;
 
 import java.nio.ByteBuffer;
 

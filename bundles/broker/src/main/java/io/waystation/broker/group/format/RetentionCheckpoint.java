@@ -1,9 +1,9 @@
 package io.waystation.broker.group.format;
 
+import io.waystation.internal.store.StateChanges;
+import io.waystation.internal.store.StateTable;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.log.LogMeta;
-import io.waystation.spi.store.StateChanges;
-import io.waystation.spi.store.StateTable;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

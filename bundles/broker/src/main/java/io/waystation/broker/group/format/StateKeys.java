@@ -1,6 +1,6 @@
 package io.waystation.broker.group.format;
 
-import io.waystation.spi.store.StateTable;
+import io.waystation.internal.store.StateTable;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

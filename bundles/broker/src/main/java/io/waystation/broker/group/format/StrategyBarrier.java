@@ -7,7 +7,7 @@ import io.waystation.spi.Term;
  * log. The barrier is that strategy's last valid record.
  *
  * @param epoch the ending epoch, identified by {@link
- *     io.waystation.spi.mastership.ReplicaEra#since}
+ *     io.waystation.internal.mastership.ReplicaEra#since}
  * @param position a log position inside the barrier record
  * @param next the name of the next strategy
  * @param isSelfElected whether the next strategy elects its own master

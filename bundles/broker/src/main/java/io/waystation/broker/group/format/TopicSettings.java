@@ -1,7 +1,7 @@
 package io.waystation.broker.group.format;
 
+import io.waystation.internal.route.TopicRoute;
 import io.waystation.spi.log.MessageEntry;
-import io.waystation.spi.route.TopicRoute;
 
 import java.util.function.LongPredicate;
 import java.util.stream.IntStream;

@@ -3,11 +3,11 @@ package io.waystation.broker.group.health;
 import io.waystation.broker.group.command.Refusal;
 import io.waystation.broker.group.feature.GroupFeature;
 import io.waystation.broker.group.format.Names;
+import io.waystation.internal.store.GroupStore;
+import io.waystation.internal.store.StoreStatus;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.alarm.ReplicaAlarm;
 import io.waystation.spi.alarm.ReplicaAlarms;
-import io.waystation.spi.store.GroupStore;
-import io.waystation.spi.store.StoreStatus;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,9 +1,9 @@
 package io.waystation.broker.group.health;
 
+import io.waystation.internal.health.DiskActivity;
+import io.waystation.internal.health.FsyncProgress;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.env.NodeClock;
-import io.waystation.spi.health.DiskActivity;
-import io.waystation.spi.health.FsyncProgress;
 import io.waystation.spi.log.LogBounds;
 import io.waystation.spi.log.LogFrame;
 import io.waystation.spi.log.LogMeta;

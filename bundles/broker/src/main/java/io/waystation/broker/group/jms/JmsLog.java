@@ -9,13 +9,13 @@ import io.waystation.broker.group.format.JmsEntries;
 import io.waystation.broker.group.format.MessageDraft;
 import io.waystation.broker.group.health.DiskGuard;
 import io.waystation.broker.group.produce.SendWriter;
+import io.waystation.internal.store.EntryReader;
+import io.waystation.internal.store.GroupStore;
+import io.waystation.internal.store.StateChanges;
+import io.waystation.internal.store.StateTable;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.log.BatchBuilder;
 import io.waystation.spi.log.EntryKind;
-import io.waystation.spi.store.EntryReader;
-import io.waystation.spi.store.GroupStore;
-import io.waystation.spi.store.StateChanges;
-import io.waystation.spi.store.StateTable;
 
 import org.jspecify.annotations.Nullable;
 

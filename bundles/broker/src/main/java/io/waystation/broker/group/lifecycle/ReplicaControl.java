@@ -1,9 +1,9 @@
 package io.waystation.broker.group.lifecycle;
 
+import io.waystation.internal.health.DiskActivity;
+import io.waystation.internal.health.WatchedReplica;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.env.SerialExecutor;
-import io.waystation.spi.health.DiskActivity;
-import io.waystation.spi.health.WatchedReplica;
 
 import org.jspecify.annotations.Nullable;
 

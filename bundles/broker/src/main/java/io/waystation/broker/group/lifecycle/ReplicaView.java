@@ -2,8 +2,8 @@ package io.waystation.broker.group.lifecycle;
 
 import io.waystation.broker.group.batch.BatchPipeline;
 import io.waystation.broker.group.site.SiteGate;
+import io.waystation.internal.store.GroupStore;
 import io.waystation.spi.WaystationException;
-import io.waystation.spi.store.GroupStore;
 
 import java.util.Map;
 import java.util.Objects;

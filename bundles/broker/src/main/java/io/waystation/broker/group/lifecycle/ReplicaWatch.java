@@ -1,9 +1,9 @@
 package io.waystation.broker.group.lifecycle;
 
+import io.waystation.internal.health.FsyncProgress;
+import io.waystation.internal.health.WatchedReplica;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
-import io.waystation.spi.health.FsyncProgress;
-import io.waystation.spi.health.WatchedReplica;
 import io.waystation.spi.mastership.MasterFault;
 
 import java.util.HashSet;

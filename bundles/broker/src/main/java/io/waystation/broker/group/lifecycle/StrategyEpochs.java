@@ -5,6 +5,7 @@ import io.waystation.broker.group.format.EntryCodec;
 import io.waystation.broker.group.format.StrategyBarrier;
 import io.waystation.broker.group.site.SiteFence;
 import io.waystation.broker.group.state.GroupState;
+import io.waystation.internal.mastership.ReplicaEra;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.Term;
 import io.waystation.spi.log.BatchBuilder;
@@ -16,7 +17,6 @@ import io.waystation.spi.mastership.Era;
 import io.waystation.spi.mastership.GroupDecision;
 import io.waystation.spi.mastership.LogEnd;
 import io.waystation.spi.mastership.NextEra;
-import io.waystation.spi.mastership.ReplicaEra;
 import io.waystation.spi.replication.ReplicationStrategy;
 
 import java.nio.ByteBuffer;

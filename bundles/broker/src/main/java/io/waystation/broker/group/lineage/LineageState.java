@@ -1,9 +1,9 @@
 package io.waystation.broker.group.lineage;
 
+import io.waystation.internal.log.Lineage;
+import io.waystation.internal.store.GroupStore;
+import io.waystation.internal.store.StateChanges;
 import io.waystation.spi.log.BatchRecord;
-import io.waystation.spi.log.Lineage;
-import io.waystation.spi.store.GroupStore;
-import io.waystation.spi.store.StateChanges;
 
 import java.nio.ByteBuffer;
 import java.util.Arrays;

@@ -1,13 +1,13 @@
 package io.waystation.broker.group.lineage;
 
+import io.waystation.internal.log.Lineage;
+import io.waystation.internal.store.GroupStore;
+import io.waystation.internal.store.SnapshotLog;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.log.BatchRecord;
 import io.waystation.spi.log.FrameKind;
-import io.waystation.spi.log.Lineage;
 import io.waystation.spi.log.LogFrame;
 import io.waystation.spi.log.MessageLog;
-import io.waystation.spi.store.GroupStore;
-import io.waystation.spi.store.SnapshotLog;
 
 /**
  * Reads and compares the {@link Lineage} of open stores. The stores must not change during a call.

@@ -7,11 +7,11 @@ import io.waystation.broker.group.format.EntryCodec;
 import io.waystation.broker.group.format.TopicSettings;
 import io.waystation.broker.group.state.GroupView;
 import io.waystation.broker.group.state.Overlay;
+import io.waystation.internal.store.QueueIndex;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.env.NodeClock;
 import io.waystation.spi.log.BatchBuilder;
 import io.waystation.spi.log.EntryKind;
-import io.waystation.spi.store.QueueIndex;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

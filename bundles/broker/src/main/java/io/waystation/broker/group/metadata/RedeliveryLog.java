@@ -5,9 +5,9 @@ import io.waystation.broker.group.command.CommandDispatcher;
 import io.waystation.broker.group.format.EntryCodec;
 import io.waystation.broker.group.format.QueueKey;
 import io.waystation.broker.group.format.RedeliveryMark;
+import io.waystation.internal.store.GroupStore;
 import io.waystation.spi.log.BatchBuilder;
 import io.waystation.spi.log.EntryKind;
-import io.waystation.spi.store.GroupStore;
 
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;

@@ -8,11 +8,11 @@ import io.waystation.broker.group.feature.GroupFeature;
 import io.waystation.broker.group.format.EntryCodec;
 import io.waystation.broker.group.format.Removal;
 import io.waystation.broker.group.format.RemovalCause;
+import io.waystation.internal.store.GroupStore;
 import io.waystation.spi.alarm.ReplicaAlarm;
 import io.waystation.spi.log.BatchBuilder;
 import io.waystation.spi.log.BatchRecord;
 import io.waystation.spi.log.EntryKind;
-import io.waystation.spi.store.GroupStore;
 
 import org.jspecify.annotations.Nullable;
 

@@ -7,11 +7,11 @@ import io.waystation.broker.group.format.EntryCodec;
 import io.waystation.broker.group.format.QueueKey;
 import io.waystation.broker.group.format.ResetEntries;
 import io.waystation.broker.group.format.StateKeys;
+import io.waystation.internal.store.GroupStore;
 import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.spi.env.NodeEnvironment;
 import io.waystation.spi.log.BatchBuilder;
 import io.waystation.spi.log.EntryKind;
-import io.waystation.spi.store.GroupStore;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

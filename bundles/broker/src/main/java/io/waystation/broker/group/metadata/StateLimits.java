@@ -3,9 +3,9 @@ package io.waystation.broker.group.metadata;
 import io.waystation.broker.group.command.Refusal;
 import io.waystation.broker.group.format.Names;
 import io.waystation.broker.group.state.GroupState;
+import io.waystation.internal.alarm.SharedLimit;
 import io.waystation.spi.alarm.ReplicaAlarm;
 import io.waystation.spi.alarm.ReplicaAlarms;
-import io.waystation.spi.alarm.SharedLimit;
 
 import org.jspecify.annotations.Nullable;
 

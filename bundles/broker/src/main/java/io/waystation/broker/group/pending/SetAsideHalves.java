@@ -19,9 +19,9 @@ import io.waystation.broker.group.pending.OpenTransactions.Selection;
 import io.waystation.broker.group.pending.OpenTransactions.State;
 import io.waystation.broker.group.produce.SendCommand;
 import io.waystation.broker.group.state.PendingState;
+import io.waystation.internal.store.MessageSink;
+import io.waystation.internal.store.QueueIndex;
 import io.waystation.spi.alarm.ReplicaAlarm;
-import io.waystation.spi.store.MessageSink;
-import io.waystation.spi.store.QueueIndex;
 
 import org.jspecify.annotations.Nullable;
 

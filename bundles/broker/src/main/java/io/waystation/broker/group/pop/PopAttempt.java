@@ -5,9 +5,9 @@ import io.waystation.broker.group.format.PopDelivery;
 import io.waystation.broker.group.format.QueueKey;
 import io.waystation.broker.group.format.TopicSettings;
 import io.waystation.broker.group.state.SkippedMessages;
-import io.waystation.spi.store.GroupStore;
-import io.waystation.spi.store.MessageSink;
-import io.waystation.spi.store.QueueIndex;
+import io.waystation.internal.store.GroupStore;
+import io.waystation.internal.store.MessageSink;
+import io.waystation.internal.store.QueueIndex;
 
 import org.jspecify.annotations.Nullable;
 

@@ -13,8 +13,8 @@ import io.waystation.broker.group.state.GroupState;
 import io.waystation.broker.group.state.Overlay;
 import io.waystation.broker.group.state.PopQueue;
 import io.waystation.broker.group.state.StoredQueues;
-import io.waystation.spi.store.GroupStore;
-import io.waystation.spi.store.QueueIndex;
+import io.waystation.internal.store.GroupStore;
+import io.waystation.internal.store.QueueIndex;
 
 import org.jspecify.annotations.Nullable;
 

@@ -11,8 +11,8 @@ import io.waystation.broker.group.pop.PopAttempt.Source;
 import io.waystation.broker.group.readers.StartOffsets;
 import io.waystation.broker.group.state.GroupState;
 import io.waystation.broker.group.state.Overlay;
+import io.waystation.internal.store.GroupStore;
 import io.waystation.spi.env.NodeClock;
-import io.waystation.spi.store.GroupStore;
 
 import java.util.Collection;
 import java.util.HashMap;

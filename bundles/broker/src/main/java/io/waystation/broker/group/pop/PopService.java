@@ -16,11 +16,11 @@ import io.waystation.broker.group.produce.SendWriter;
 import io.waystation.broker.group.state.GroupState;
 import io.waystation.broker.group.state.Overlay;
 import io.waystation.broker.group.state.PopState;
+import io.waystation.internal.alarm.SharedLimit;
+import io.waystation.internal.store.GroupStore;
 import io.waystation.spi.alarm.ReplicaAlarms;
-import io.waystation.spi.alarm.SharedLimit;
 import io.waystation.spi.env.NodeClock;
 import io.waystation.spi.env.SerialExecutor;
-import io.waystation.spi.store.GroupStore;
 
 import org.jspecify.annotations.Nullable;
 

@@ -2,8 +2,8 @@ package io.waystation.broker.group.pop;
 
 import io.waystation.broker.group.format.TopicSettings;
 import io.waystation.broker.group.state.StoredQueues;
-import io.waystation.spi.store.QueueIndex;
-import io.waystation.spi.store.StoreStatus;
+import io.waystation.internal.store.QueueIndex;
+import io.waystation.internal.store.StoreStatus;
 
 /**
  * Decides whether a queue is young, meaning that its first message is near the end of the log. As

@@ -13,12 +13,12 @@ import io.waystation.broker.group.state.Overlay;
 import io.waystation.broker.group.state.QueueCursor;
 import io.waystation.broker.group.state.WritableTopic;
 import io.waystation.broker.group.storage.StorageGuard;
+import io.waystation.internal.log.MessageLimits;
 import io.waystation.spi.cluster.ClusterFeatures;
 import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.spi.env.NodeClock;
 import io.waystation.spi.env.NodeEnvironment;
 import io.waystation.spi.log.BatchBuilder;
-import io.waystation.spi.log.MessageLimits;
 import io.waystation.spi.text.Text;
 
 import org.jspecify.annotations.Nullable;

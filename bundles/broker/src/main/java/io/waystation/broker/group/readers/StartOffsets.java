@@ -10,7 +10,7 @@ import io.waystation.broker.group.metadata.Newcomers;
 import io.waystation.broker.group.metadata.OffsetWriter;
 import io.waystation.broker.group.state.GroupView;
 import io.waystation.broker.group.state.StoredQueues;
-import io.waystation.spi.store.QueueIndex;
+import io.waystation.internal.store.QueueIndex;
 
 import java.util.OptionalLong;
 import java.util.function.Predicate;

@@ -2,8 +2,8 @@ package io.waystation.broker.group.retention;
 
 import io.waystation.broker.group.format.Removal;
 import io.waystation.broker.group.format.RemovalCause;
+import io.waystation.internal.store.GroupStore;
 import io.waystation.spi.env.NodeClock;
-import io.waystation.spi.store.GroupStore;
 
 import java.util.HashMap;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package io.waystation.broker.group.retention;
 
 import io.waystation.broker.group.format.TopicSettings;
-import io.waystation.spi.store.QueueIndex;
+import io.waystation.internal.store.QueueIndex;
 
 import java.util.BitSet;
 import java.util.Map;

@@ -4,9 +4,9 @@ import static io.waystation.broker.group.retention.RetentionLimits.NO_TRIM;
 
 import io.waystation.broker.group.config.GroupSetup;
 import io.waystation.broker.group.retention.Cutoffs.Cutoff;
+import io.waystation.internal.store.GroupStore;
+import io.waystation.internal.store.StoreStatus;
 import io.waystation.spi.env.NodeClock;
-import io.waystation.spi.store.GroupStore;
-import io.waystation.spi.store.StoreStatus;
 
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;

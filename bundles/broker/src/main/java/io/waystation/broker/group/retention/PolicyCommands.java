@@ -9,8 +9,8 @@ import io.waystation.broker.group.config.GroupSetup;
 import io.waystation.broker.group.format.TopicSettings;
 import io.waystation.broker.group.retention.Cutoffs.Cutoff;
 import io.waystation.broker.group.settings.GroupSettings;
-import io.waystation.spi.settings.data.DataSetting;
-import io.waystation.spi.settings.data.TopicPolicy;
+import io.waystation.internal.settings.data.DataSetting;
+import io.waystation.internal.settings.data.TopicPolicy;
 
 import org.jspecify.annotations.Nullable;
 

@@ -10,8 +10,8 @@ import io.waystation.broker.group.settings.PolicySettings;
 import io.waystation.broker.group.settings.TopicRetention;
 import io.waystation.broker.group.state.GroupState;
 import io.waystation.broker.group.state.GroupView;
+import io.waystation.internal.store.QueueIndex;
 import io.waystation.spi.WaystationException;
-import io.waystation.spi.store.QueueIndex;
 
 import java.util.ArrayList;
 import java.util.Collection;

@@ -7,8 +7,8 @@ import io.waystation.broker.group.retention.PolicyCommands.Effect;
 import io.waystation.broker.group.retention.PolicyCommands.LimitChange;
 import io.waystation.broker.group.settings.PolicySettings;
 import io.waystation.broker.group.settings.TopicRetention;
-import io.waystation.spi.settings.data.TopicPolicy;
-import io.waystation.spi.store.QueueIndex;
+import io.waystation.internal.settings.data.TopicPolicy;
+import io.waystation.internal.store.QueueIndex;
 
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -3,10 +3,10 @@ package io.waystation.broker.group.retention;
 import io.waystation.broker.group.format.TopicSettings;
 import io.waystation.broker.group.retention.Cutoffs.Cutoff;
 import io.waystation.broker.group.state.GroupState;
+import io.waystation.internal.store.GroupStore;
+import io.waystation.internal.store.QueueIndex;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.log.MessageEntry;
-import io.waystation.spi.store.GroupStore;
-import io.waystation.spi.store.QueueIndex;
 
 import java.util.HashMap;
 import java.util.Map;

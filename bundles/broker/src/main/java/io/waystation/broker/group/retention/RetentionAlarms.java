@@ -4,10 +4,10 @@ import io.waystation.broker.group.alarm.GroupAlarms;
 import io.waystation.broker.group.format.RetentionCheckpoint;
 import io.waystation.broker.group.metadata.RemovalLog;
 import io.waystation.broker.group.retention.Unread.Backlog;
+import io.waystation.internal.alarm.SharedLimit;
+import io.waystation.internal.settings.data.TopicPolicy;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.alarm.ReplicaAlarm;
-import io.waystation.spi.alarm.SharedLimit;
-import io.waystation.spi.settings.data.TopicPolicy;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

@@ -2,7 +2,7 @@ package io.waystation.broker.group.retention;
 
 import io.waystation.broker.group.config.GroupSetup;
 import io.waystation.broker.group.health.DiskUsage;
-import io.waystation.spi.store.MessageFinder;
+import io.waystation.internal.store.MessageFinder;
 
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;

@@ -10,7 +10,7 @@ import io.waystation.broker.group.retention.RetentionPlan.Obstacle;
 import io.waystation.broker.group.retention.TrimHold.Step;
 import io.waystation.broker.group.settings.GroupSettings;
 import io.waystation.broker.group.settings.PolicySettings;
-import io.waystation.spi.store.GroupStore;
+import io.waystation.internal.store.GroupStore;
 
 import org.jspecify.annotations.Nullable;
 

@@ -20,12 +20,12 @@ import io.waystation.broker.group.settings.GroupSettings;
 import io.waystation.broker.group.state.GroupState;
 import io.waystation.broker.group.state.GroupView;
 import io.waystation.broker.group.state.PendingState;
+import io.waystation.internal.store.GroupStore;
+import io.waystation.internal.store.ReclaimStatus;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.env.NodeClock;
 import io.waystation.spi.env.NodeEnvironment;
-import io.waystation.spi.store.GroupStore;
-import io.waystation.spi.store.ReclaimStatus;
 
 import org.jspecify.annotations.Nullable;
 

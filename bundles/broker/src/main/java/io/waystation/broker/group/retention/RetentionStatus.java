@@ -1,7 +1,7 @@
 package io.waystation.broker.group.retention;
 
 import io.waystation.broker.group.config.GroupSetup;
-import io.waystation.spi.store.ReclaimStatus;
+import io.waystation.internal.store.ReclaimStatus;
 
 /**
  * The state of retention on a master, with a preview of what {@link RetentionControl#release} and

@@ -10,12 +10,12 @@ import io.waystation.broker.group.format.ReclaimEntry;
 import io.waystation.broker.group.format.RetentionCheckpoint;
 import io.waystation.broker.group.format.TopicSettings;
 import io.waystation.broker.group.metadata.RemovalLog;
+import io.waystation.internal.store.GroupStore;
 import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.spi.env.NodeEnvironment;
 import io.waystation.spi.log.BatchBuilder;
 import io.waystation.spi.log.BatchRecord;
 import io.waystation.spi.log.EntryKind;
-import io.waystation.spi.store.GroupStore;
 
 import java.nio.ByteBuffer;
 import java.util.Iterator;

@@ -1,8 +1,8 @@
 package io.waystation.broker.group.retention;
 
 import io.waystation.broker.group.format.RemovalCause;
+import io.waystation.internal.store.GroupStore;
 import io.waystation.spi.env.NodeClock;
-import io.waystation.spi.store.GroupStore;
 
 import java.util.EnumSet;
 import java.util.Set;

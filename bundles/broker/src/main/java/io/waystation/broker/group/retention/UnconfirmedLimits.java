@@ -3,8 +3,8 @@ package io.waystation.broker.group.retention;
 import io.waystation.broker.group.settings.GroupSettings;
 import io.waystation.broker.group.settings.LimitHold;
 import io.waystation.broker.group.settings.PolicySettings;
+import io.waystation.internal.store.GroupStore;
 import io.waystation.spi.env.NodeClock;
-import io.waystation.spi.store.GroupStore;
 
 import java.util.concurrent.TimeUnit;
 

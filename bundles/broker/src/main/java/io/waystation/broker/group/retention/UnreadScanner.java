@@ -6,9 +6,9 @@ import io.waystation.broker.group.format.TopicSettings;
 import io.waystation.broker.group.metadata.StateLimits;
 import io.waystation.broker.group.state.GroupState;
 import io.waystation.broker.group.state.StoredQueues;
+import io.waystation.internal.store.GroupStore;
+import io.waystation.internal.store.QueueIndex;
 import io.waystation.spi.WaystationException;
-import io.waystation.spi.store.GroupStore;
-import io.waystation.spi.store.QueueIndex;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

@@ -13,12 +13,12 @@ import io.waystation.broker.group.format.JmsEntries;
 import io.waystation.broker.group.format.StateKeys;
 import io.waystation.broker.group.format.TopicSettings;
 import io.waystation.broker.group.state.GroupState;
+import io.waystation.internal.settings.data.DataSetting;
+import io.waystation.internal.settings.data.DataSettings;
+import io.waystation.internal.settings.data.TopicPolicy;
+import io.waystation.internal.store.GroupStore;
 import io.waystation.spi.log.BatchBuilder;
 import io.waystation.spi.log.EntryKind;
-import io.waystation.spi.settings.data.DataSetting;
-import io.waystation.spi.settings.data.DataSettings;
-import io.waystation.spi.settings.data.TopicPolicy;
-import io.waystation.spi.store.GroupStore;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

@@ -3,8 +3,8 @@ package io.waystation.broker.group.settings;
 import io.waystation.broker.group.config.DataRules;
 import io.waystation.broker.group.config.GroupSetup;
 import io.waystation.broker.group.config.TopicPolicies;
-import io.waystation.spi.settings.data.DataSetting;
-import io.waystation.spi.settings.data.TopicPolicy;
+import io.waystation.internal.settings.data.DataSetting;
+import io.waystation.internal.settings.data.TopicPolicy;
 
 import java.util.Comparator;
 import java.util.HashMap;

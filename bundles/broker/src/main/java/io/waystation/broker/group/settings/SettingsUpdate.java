@@ -1,10 +1,10 @@
 package io.waystation.broker.group.settings;
 
 import io.waystation.broker.group.config.GroupSetup.Retention;
+import io.waystation.internal.settings.data.DataSetting;
+import io.waystation.internal.settings.data.DefaultAge;
+import io.waystation.internal.settings.data.TopicPolicy;
 import io.waystation.spi.replication.GroupOptions;
-import io.waystation.spi.settings.data.DataSetting;
-import io.waystation.spi.settings.data.DefaultAge;
-import io.waystation.spi.settings.data.TopicPolicy;
 
 import java.util.Map;
 import java.util.TreeMap;

@@ -3,8 +3,8 @@ package io.waystation.broker.group.settings;
 import io.waystation.broker.group.config.DataRules;
 import io.waystation.broker.group.config.GroupSetup.Retention;
 import io.waystation.broker.group.format.EntryCodec;
-import io.waystation.spi.settings.data.DataSetting;
-import io.waystation.spi.settings.data.UnsetLimits;
+import io.waystation.internal.settings.data.DataSetting;
+import io.waystation.internal.settings.data.UnsetLimits;
 
 import java.nio.ByteBuffer;
 import java.util.Map;

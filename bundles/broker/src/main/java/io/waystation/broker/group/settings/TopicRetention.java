@@ -1,9 +1,9 @@
 package io.waystation.broker.group.settings;
 
 import io.waystation.broker.group.config.GroupSetup;
+import io.waystation.internal.settings.data.TopicPolicy;
 import io.waystation.spi.settings.Setting;
 import io.waystation.spi.settings.ValueType;
-import io.waystation.spi.settings.data.TopicPolicy;
 
 import org.jspecify.annotations.Nullable;
 

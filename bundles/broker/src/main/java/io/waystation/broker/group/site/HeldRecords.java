@@ -1,5 +1,6 @@
 package io.waystation.broker.group.site;
 
+import io.waystation.internal.site.LogPoint;
 import io.waystation.spi.Check;
 import io.waystation.spi.env.NodeClock;
 import io.waystation.spi.log.BatchRecord;
@@ -7,7 +8,6 @@ import io.waystation.spi.log.EntryKind;
 import io.waystation.spi.log.FrameKind;
 import io.waystation.spi.log.LogFrame;
 import io.waystation.spi.log.MessageLog;
-import io.waystation.spi.site.LogPoint;
 
 import org.jspecify.annotations.Nullable;
 

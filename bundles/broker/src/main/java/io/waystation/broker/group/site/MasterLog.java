@@ -1,5 +1,6 @@
 package io.waystation.broker.group.site;
 
+import io.waystation.internal.site.LogPoint;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.Term;
 import io.waystation.spi.WaystationException;
@@ -9,7 +10,6 @@ import io.waystation.spi.env.NodeEnvironment;
 import io.waystation.spi.env.SerialExecutor;
 import io.waystation.spi.log.BatchRecord;
 import io.waystation.spi.replication.Replica;
-import io.waystation.spi.site.LogPoint;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;

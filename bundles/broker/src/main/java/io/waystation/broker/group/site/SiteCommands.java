@@ -1,5 +1,9 @@
 package io.waystation.broker.group.site;
 
+import io.waystation.internal.site.LogPoint;
+import io.waystation.internal.site.SiteAuthority;
+import io.waystation.internal.site.SiteEpoch;
+import io.waystation.internal.site.SiteRole;
 import io.waystation.spi.Check;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
@@ -7,10 +11,6 @@ import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.spi.env.NodeEnvironment;
 import io.waystation.spi.env.SerialExecutor;
 import io.waystation.spi.log.BatchRecord;
-import io.waystation.spi.site.LogPoint;
-import io.waystation.spi.site.SiteAuthority;
-import io.waystation.spi.site.SiteEpoch;
-import io.waystation.spi.site.SiteRole;
 
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

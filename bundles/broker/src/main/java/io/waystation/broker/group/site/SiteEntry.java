@@ -1,10 +1,10 @@
 package io.waystation.broker.group.site;
 
+import io.waystation.internal.site.SiteEpoch;
 import io.waystation.spi.Check;
 import io.waystation.spi.log.BatchBuilder;
 import io.waystation.spi.log.BatchRecord;
 import io.waystation.spi.log.EntryKind;
-import io.waystation.spi.site.SiteEpoch;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,12 +1,12 @@
 package io.waystation.broker.group.site;
 
+import io.waystation.internal.site.SiteAuthority;
+import io.waystation.internal.site.SiteEpoch;
+import io.waystation.internal.site.SiteRole;
+import io.waystation.internal.site.SiteStatus;
 import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.spi.env.NodeClock;
 import io.waystation.spi.mastership.Reach;
-import io.waystation.spi.site.SiteAuthority;
-import io.waystation.spi.site.SiteEpoch;
-import io.waystation.spi.site.SiteRole;
-import io.waystation.spi.site.SiteStatus;
 
 import org.jspecify.annotations.Nullable;
 
@@ -208,7 +208,7 @@ public final class SiteFence {
      * Returns the throttling factor for local writes. It rises linearly from 0 at the throttling
      * threshold to 1 at {@link #bytesLimit}.
      *
-     * @param bytes the log's byte count, as in {@link io.waystation.spi.site.LogPoint#bytes}
+     * @param bytes the log's byte count, as in {@link io.waystation.internal.site.LogPoint#bytes}
      */
     double throttling(long bytes) {
         SiteAuthority.Permit held = permit;
@@ -257,7 +257,7 @@ public final class SiteFence {
 
     /**
      * Returns the limit that the disaster-recovery link sets on local writes, as the highest
-     * allowed value of {@link io.waystation.spi.site.LogPoint#bytes}.
+     * allowed value of {@link io.waystation.internal.site.LogPoint#bytes}.
      */
     long bytesLimit() {
         SiteAuthority.Permit held = permit;

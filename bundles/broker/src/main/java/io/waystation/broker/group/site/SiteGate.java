@@ -1,5 +1,8 @@
 package io.waystation.broker.group.site;
 
+import io.waystation.internal.site.LogPoint;
+import io.waystation.internal.site.SiteAuthority;
+import io.waystation.internal.site.SiteRole;
 import io.waystation.spi.Term;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
@@ -9,9 +12,6 @@ import io.waystation.spi.env.SerialExecutor;
 import io.waystation.spi.log.BatchBuilder;
 import io.waystation.spi.log.MessageLog;
 import io.waystation.spi.replication.Replica;
-import io.waystation.spi.site.LogPoint;
-import io.waystation.spi.site.SiteAuthority;
-import io.waystation.spi.site.SiteRole;
 
 import org.jspecify.annotations.Nullable;
 

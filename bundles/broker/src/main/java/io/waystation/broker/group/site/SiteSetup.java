@@ -1,7 +1,7 @@
 package io.waystation.broker.group.site;
 
+import io.waystation.internal.site.SiteConfiguration;
 import io.waystation.spi.GroupName;
-import io.waystation.spi.site.SiteConfiguration;
 
 /**
  * The disaster-recovery settings that the broker enforces for one group. Immutable.

@@ -1,13 +1,13 @@
 package io.waystation.broker.group.site;
 
 import io.waystation.broker.group.lineage.LineageState;
+import io.waystation.internal.log.Lineage;
+import io.waystation.internal.site.LogPoint;
+import io.waystation.internal.site.SiteEpoch;
+import io.waystation.internal.store.GroupStore;
+import io.waystation.internal.store.StateChanges;
 import io.waystation.spi.log.BatchRecord;
 import io.waystation.spi.log.EntryKind;
-import io.waystation.spi.log.Lineage;
-import io.waystation.spi.site.LogPoint;
-import io.waystation.spi.site.SiteEpoch;
-import io.waystation.spi.store.GroupStore;
-import io.waystation.spi.store.StateChanges;
 
 import org.jspecify.annotations.Nullable;
 
@@ -135,7 +135,7 @@ public final class SiteState {
         return held.timeMs;
     }
 
-    /** Returns the value of {@link io.waystation.spi.site.SiteStatus#synchronousFrom}. */
+    /** Returns the value of {@link io.waystation.internal.site.SiteStatus#synchronousFrom}. */
     public long synchronousFrom() {
         return synchronousFrom;
     }

@@ -1,12 +1,12 @@
 package io.waystation.broker.group.site;
 
+import io.waystation.internal.site.LogPoint;
+import io.waystation.internal.site.SiteRole;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
 import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.spi.env.NodeEnvironment;
 import io.waystation.spi.env.SerialExecutor;
-import io.waystation.spi.site.LogPoint;
-import io.waystation.spi.site.SiteRole;
 
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -2,14 +2,14 @@ package io.waystation.broker.group.state;
 
 import io.waystation.broker.group.format.ReclaimEntry;
 import io.waystation.broker.group.site.SiteState;
+import io.waystation.internal.store.GroupStore;
+import io.waystation.internal.store.StateChanges;
 import io.waystation.spi.Check;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
 import io.waystation.spi.log.BatchRecord;
 import io.waystation.spi.log.FrameKind;
 import io.waystation.spi.log.LogFrame;
-import io.waystation.spi.store.GroupStore;
-import io.waystation.spi.store.StateChanges;
 
 import org.jspecify.annotations.Nullable;
 

@@ -4,8 +4,8 @@ import io.waystation.broker.group.format.Deletion;
 import io.waystation.broker.group.format.EntryCodec;
 import io.waystation.broker.group.format.StateKeys;
 import io.waystation.broker.group.format.TopicSettings;
-import io.waystation.spi.store.StateChanges;
-import io.waystation.spi.store.StateTable;
+import io.waystation.internal.store.StateChanges;
+import io.waystation.internal.store.StateTable;
 
 import org.jspecify.annotations.Nullable;
 

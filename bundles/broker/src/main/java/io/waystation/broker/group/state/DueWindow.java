@@ -2,7 +2,7 @@ package io.waystation.broker.group.state;
 
 import io.waystation.broker.group.format.DueEntry;
 import io.waystation.broker.group.format.StateKeys;
-import io.waystation.spi.store.StateTable;
+import io.waystation.internal.store.StateTable;
 
 import org.jspecify.annotations.Nullable;
 

@@ -3,8 +3,8 @@ package io.waystation.broker.group.state;
 import io.waystation.broker.group.format.EntryCodec;
 import io.waystation.broker.group.format.PopFilter;
 import io.waystation.broker.group.format.StateKeys;
-import io.waystation.spi.store.StateChanges;
-import io.waystation.spi.store.StateTable;
+import io.waystation.internal.store.StateChanges;
+import io.waystation.internal.store.StateTable;
 
 import org.jspecify.annotations.Nullable;
 

@@ -12,12 +12,12 @@ import io.waystation.broker.group.format.RetentionCheckpoint;
 import io.waystation.broker.group.format.StateKeys;
 import io.waystation.broker.group.format.StrategyBarrier;
 import io.waystation.broker.group.format.TopicSettings;
+import io.waystation.internal.store.StateChanges;
+import io.waystation.internal.store.StateTable;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
 import io.waystation.spi.log.BatchRecord;
 import io.waystation.spi.log.EntryKind;
-import io.waystation.spi.store.StateChanges;
-import io.waystation.spi.store.StateTable;
 
 import org.jspecify.annotations.Nullable;
 

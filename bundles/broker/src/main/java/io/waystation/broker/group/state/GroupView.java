@@ -5,10 +5,10 @@ import io.waystation.broker.group.format.PendingMessage;
 import io.waystation.broker.group.format.QueueKey;
 import io.waystation.broker.group.format.RequestMode;
 import io.waystation.broker.group.format.TopicSettings;
-import io.waystation.spi.store.GroupStore;
-import io.waystation.spi.store.MessageFinder;
-import io.waystation.spi.store.QueueIndex;
-import io.waystation.spi.store.StoreStatus;
+import io.waystation.internal.store.GroupStore;
+import io.waystation.internal.store.MessageFinder;
+import io.waystation.internal.store.QueueIndex;
+import io.waystation.internal.store.StoreStatus;
 
 import org.jspecify.annotations.Nullable;
 

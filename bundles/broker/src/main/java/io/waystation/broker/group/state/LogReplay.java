@@ -1,11 +1,11 @@
 package io.waystation.broker.group.state;
 
 import io.waystation.broker.group.site.SiteState;
+import io.waystation.internal.store.GroupStore;
 import io.waystation.spi.log.BatchRecord;
 import io.waystation.spi.log.FrameKind;
 import io.waystation.spi.log.LogFrame;
 import io.waystation.spi.log.MessageLog;
-import io.waystation.spi.store.GroupStore;
 
 import java.util.List;
 import java.util.Optional;

@@ -9,7 +9,7 @@ import io.waystation.broker.group.format.PopDelivery;
 import io.waystation.broker.group.format.PopReceipt;
 import io.waystation.broker.group.format.QueueKey;
 import io.waystation.broker.group.format.TopicSettings;
-import io.waystation.spi.store.GroupStore;
+import io.waystation.internal.store.GroupStore;
 
 import org.jspecify.annotations.Nullable;
 

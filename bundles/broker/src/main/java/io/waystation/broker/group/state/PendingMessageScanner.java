@@ -4,8 +4,8 @@ import io.waystation.broker.group.format.EntryCodec;
 import io.waystation.broker.group.format.PendingMessage;
 import io.waystation.broker.group.format.Pins;
 import io.waystation.broker.group.format.StateKeys;
+import io.waystation.internal.store.GroupStore;
 import io.waystation.spi.log.EntryKind;
-import io.waystation.spi.store.GroupStore;
 
 import org.jspecify.annotations.Nullable;
 

@@ -5,12 +5,12 @@ import io.waystation.broker.group.format.EntryCodec;
 import io.waystation.broker.group.format.PendingMessage;
 import io.waystation.broker.group.format.Pins;
 import io.waystation.broker.group.format.StateKeys;
+import io.waystation.internal.store.GroupStore;
+import io.waystation.internal.store.StateChanges;
+import io.waystation.internal.store.StateTable;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.log.BatchRecord;
 import io.waystation.spi.log.EntryKind;
-import io.waystation.spi.store.GroupStore;
-import io.waystation.spi.store.StateChanges;
-import io.waystation.spi.store.StateTable;
 
 import org.jspecify.annotations.Nullable;
 

@@ -7,9 +7,9 @@ import io.waystation.broker.group.format.PopReceipt;
 import io.waystation.broker.group.format.QueueKey;
 import io.waystation.broker.group.format.RequestMode;
 import io.waystation.broker.group.format.StateKeys;
+import io.waystation.internal.store.StateChanges;
+import io.waystation.internal.store.StateTable;
 import io.waystation.spi.log.EntryKind;
-import io.waystation.spi.store.StateChanges;
-import io.waystation.spi.store.StateTable;
 
 import org.jspecify.annotations.Nullable;
 

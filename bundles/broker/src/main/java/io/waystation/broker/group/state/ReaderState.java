@@ -5,9 +5,9 @@ import io.waystation.broker.group.format.ReadersEntry;
 import io.waystation.broker.group.format.StateKeys;
 import io.waystation.broker.group.format.Subscription;
 import io.waystation.broker.group.format.TopicSettings;
+import io.waystation.internal.store.StateChanges;
+import io.waystation.internal.store.StateTable;
 import io.waystation.spi.GroupName;
-import io.waystation.spi.store.StateChanges;
-import io.waystation.spi.store.StateTable;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

@@ -1,6 +1,6 @@
 package io.waystation.broker.group.state;
 
-import io.waystation.spi.store.QueueIndex;
+import io.waystation.internal.store.QueueIndex;
 
 /** Counts the messages that a filtered read has passed. Stateless. */
 public final class SkippedMessages {

@@ -1,7 +1,7 @@
 package io.waystation.broker.group.state;
 
 import io.waystation.broker.group.lineage.LineageState;
-import io.waystation.spi.store.GroupStore;
+import io.waystation.internal.store.GroupStore;
 
 import org.jspecify.annotations.Nullable;
 

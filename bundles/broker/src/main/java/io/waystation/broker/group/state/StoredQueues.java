@@ -2,8 +2,8 @@ package io.waystation.broker.group.state;
 
 import io.waystation.broker.group.format.QueueKey;
 import io.waystation.broker.group.format.TopicSettings;
-import io.waystation.spi.store.GroupStore;
-import io.waystation.spi.store.QueueIndex;
+import io.waystation.internal.store.GroupStore;
+import io.waystation.internal.store.QueueIndex;
 
 import java.util.Map;
 import java.util.Set;

@@ -1,6 +1,6 @@
 package io.waystation.broker.group.storage;
 
-import io.waystation.spi.status.Holding;
+import io.waystation.internal.status.Holding;
 
 import java.util.Collection;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.waystation.broker.group.storage;
 
 import io.waystation.broker.group.health.DiskUsage;
-import io.waystation.spi.status.StorageStatus;
+import io.waystation.internal.status.StorageStatus;
 
 import java.util.ArrayDeque;
 import java.util.concurrent.TimeUnit;

@@ -2,9 +2,9 @@ package io.waystation.broker.group.storage;
 
 import io.waystation.broker.group.format.Names;
 import io.waystation.broker.group.health.DiskUsage;
+import io.waystation.internal.status.Holding;
+import io.waystation.internal.status.StorageStatus;
 import io.waystation.spi.alarm.ReplicaAlarm;
-import io.waystation.spi.status.Holding;
-import io.waystation.spi.status.StorageStatus;
 
 import java.time.Duration;
 import java.util.ArrayList;

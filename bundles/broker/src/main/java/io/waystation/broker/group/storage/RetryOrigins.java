@@ -4,9 +4,9 @@ import io.waystation.broker.group.format.Names;
 import io.waystation.broker.group.format.StoredMessageDecoder;
 import io.waystation.broker.group.format.TopicSettings;
 import io.waystation.broker.group.state.GroupState;
+import io.waystation.internal.store.GroupStore;
+import io.waystation.internal.store.QueueIndex;
 import io.waystation.spi.WaystationException;
-import io.waystation.spi.store.GroupStore;
-import io.waystation.spi.store.QueueIndex;
 
 import java.util.HashMap;
 import java.util.List;

@@ -8,12 +8,12 @@ import io.waystation.broker.group.feature.GroupFeature;
 import io.waystation.broker.group.format.TopicSettings;
 import io.waystation.broker.group.health.DiskGuard;
 import io.waystation.broker.group.health.DiskUsage;
+import io.waystation.internal.status.Holding;
+import io.waystation.internal.status.StorageStatus;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.alarm.ReplicaAlarm;
 import io.waystation.spi.env.NodeClock;
 import io.waystation.spi.env.SerialExecutor;
-import io.waystation.spi.status.Holding;
-import io.waystation.spi.status.StorageStatus;
 
 import org.jspecify.annotations.Nullable;
 

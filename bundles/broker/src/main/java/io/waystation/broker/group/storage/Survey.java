@@ -1,8 +1,8 @@
 package io.waystation.broker.group.storage;
 
+import io.waystation.internal.status.Holding;
 import io.waystation.spi.env.NodeClock;
 import io.waystation.spi.env.SerialExecutor;
-import io.waystation.spi.status.Holding;
 
 import java.util.ArrayList;
 import java.util.Iterator;

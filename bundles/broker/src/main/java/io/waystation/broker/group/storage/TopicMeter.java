@@ -9,11 +9,11 @@ import io.waystation.broker.group.retention.TrimHolds;
 import io.waystation.broker.group.state.GroupState;
 import io.waystation.broker.group.state.PendingBytes;
 import io.waystation.broker.group.state.StoredQueues;
+import io.waystation.internal.status.Holding;
+import io.waystation.internal.store.GroupStore;
+import io.waystation.internal.store.QueueIndex;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.env.SerialExecutor;
-import io.waystation.spi.status.Holding;
-import io.waystation.spi.store.GroupStore;
-import io.waystation.spi.store.QueueIndex;
 
 import java.util.Collections;
 import java.util.HashMap;

@@ -5,9 +5,9 @@ import io.waystation.broker.group.command.Refusal;
 import io.waystation.broker.group.config.DataRules;
 import io.waystation.broker.group.config.TopicPolicies;
 import io.waystation.broker.group.format.TopicSettings;
+import io.waystation.internal.status.Holding;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.alarm.ReplicaAlarm;
-import io.waystation.spi.status.Holding;
 
 import org.jspecify.annotations.Nullable;
 

@@ -2,7 +2,7 @@ package io.waystation.broker.group.storage;
 
 import io.waystation.broker.group.config.DataRules;
 import io.waystation.broker.group.state.PendingBytes;
-import io.waystation.spi.status.Holding;
+import io.waystation.internal.status.Holding;
 
 import org.jspecify.annotations.Nullable;
 

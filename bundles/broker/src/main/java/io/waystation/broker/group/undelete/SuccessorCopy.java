@@ -5,10 +5,10 @@ import io.waystation.broker.group.format.EntryCodec;
 import io.waystation.broker.group.format.PendingMessage;
 import io.waystation.broker.group.format.TopicSettings;
 import io.waystation.broker.group.state.WritableTopic;
+import io.waystation.internal.store.QueueIndex;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.log.BatchBuilder;
 import io.waystation.spi.log.EntryKind;
-import io.waystation.spi.store.QueueIndex;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

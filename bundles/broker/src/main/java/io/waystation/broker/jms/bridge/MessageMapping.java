@@ -2,8 +2,8 @@ package io.waystation.broker.jms.bridge;
 
 import io.waystation.broker.group.format.KeyHash;
 import io.waystation.broker.group.format.MessageDraft;
+import io.waystation.internal.log.MessageLimits;
 import io.waystation.spi.log.MessageEntry;
-import io.waystation.spi.log.MessageLimits;
 import io.waystation.wire.jms.JmsAddress;
 import io.waystation.wire.jms.JmsBodyType;
 import io.waystation.wire.jms.JmsField;

@@ -5,7 +5,7 @@ import io.waystation.broker.group.format.TopicSettings;
 import io.waystation.broker.group.state.GroupView;
 import io.waystation.broker.group.storage.DeletedHoldings;
 import io.waystation.broker.group.storage.StorageGuard;
-import io.waystation.spi.status.Holding;
+import io.waystation.internal.status.Holding;
 import io.waystation.wire.jms.JmsAddress;
 import io.waystation.wire.jms.JmsError;
 

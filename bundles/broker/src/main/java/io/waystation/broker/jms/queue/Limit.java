@@ -1,7 +1,7 @@
 package io.waystation.broker.jms.queue;
 
+import io.waystation.internal.alarm.SharedLimit;
 import io.waystation.spi.alarm.ReplicaAlarms;
-import io.waystation.spi.alarm.SharedLimit;
 import io.waystation.wire.jms.JmsError;
 import io.waystation.wire.jms.JmsProtocol;
 import io.waystation.wire.jms.PolicyRules;

@@ -3,7 +3,7 @@ package io.waystation.broker.jms.queue;
 import io.waystation.broker.jms.policy.DestinationSettings;
 import io.waystation.broker.jms.selector.Selector;
 import io.waystation.broker.jms.store.PackedTable;
-import io.waystation.spi.alarm.SharedLimit;
+import io.waystation.internal.alarm.SharedLimit;
 import io.waystation.wire.jms.DestinationPattern;
 import io.waystation.wire.jms.JmsSetting;
 

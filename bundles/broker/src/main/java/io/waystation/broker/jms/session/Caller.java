@@ -1,7 +1,7 @@
 package io.waystation.broker.jms.session;
 
-import io.waystation.spi.access.ClientRights;
-import io.waystation.spi.access.Permission;
+import io.waystation.internal.access.ClientRights;
+import io.waystation.internal.access.Permission;
 import io.waystation.wire.jms.JmsAddress;
 import io.waystation.wire.jms.JmsError;
 

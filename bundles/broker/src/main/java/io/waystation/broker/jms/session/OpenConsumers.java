@@ -8,8 +8,8 @@ import io.waystation.broker.jms.selector.Selector;
 import io.waystation.broker.jms.store.Row;
 import io.waystation.broker.jms.store.RowWriter;
 import io.waystation.broker.jms.store.Table;
-import io.waystation.spi.access.AccessRules;
-import io.waystation.spi.access.ClientRights;
+import io.waystation.internal.access.AccessRules;
+import io.waystation.internal.access.ClientRights;
 import io.waystation.spi.alarm.ReplicaAlarms;
 import io.waystation.wire.WireException;
 

@@ -8,7 +8,7 @@ import io.waystation.broker.jms.queue.QueueStore;
 import io.waystation.broker.jms.queue.QueuedMessage;
 import io.waystation.broker.jms.queue.Subscription;
 import io.waystation.broker.jms.queue.SubscriptionSpec;
-import io.waystation.spi.access.Permission;
+import io.waystation.internal.access.Permission;
 import io.waystation.spi.alarm.ReplicaAlarms;
 import io.waystation.wire.WireException;
 import io.waystation.wire.jms.JmsAddress;

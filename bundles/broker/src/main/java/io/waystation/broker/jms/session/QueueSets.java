@@ -11,7 +11,7 @@ import io.waystation.broker.jms.queue.TopicSources;
 import io.waystation.broker.jms.selector.Selector;
 import io.waystation.broker.jms.store.Row;
 import io.waystation.broker.jms.store.Table;
-import io.waystation.spi.access.Permission;
+import io.waystation.internal.access.Permission;
 import io.waystation.spi.alarm.ReplicaAlarms;
 import io.waystation.wire.WireException;
 import io.waystation.wire.jms.DestinationPattern;

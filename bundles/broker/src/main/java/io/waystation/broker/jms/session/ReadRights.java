@@ -1,9 +1,9 @@
 package io.waystation.broker.jms.session;
 
 import io.waystation.broker.jms.queue.Subscription;
-import io.waystation.spi.access.ClientRights;
-import io.waystation.spi.access.Permission;
-import io.waystation.spi.access.Permissions;
+import io.waystation.internal.access.ClientRights;
+import io.waystation.internal.access.Permission;
+import io.waystation.internal.access.Permissions;
 import io.waystation.wire.jms.DestinationPattern;
 import io.waystation.wire.jms.JmsAddress;
 import io.waystation.wire.jms.JmsError;

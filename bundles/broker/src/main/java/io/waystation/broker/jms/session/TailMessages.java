@@ -8,9 +8,9 @@ import io.waystation.broker.jms.store.Payloads;
 import io.waystation.broker.jms.store.Row;
 import io.waystation.broker.jms.store.StateFormat;
 import io.waystation.broker.jms.store.Table;
+import io.waystation.internal.store.GroupStore;
 import io.waystation.spi.log.BatchRecord;
 import io.waystation.spi.log.EntryKind;
-import io.waystation.spi.store.GroupStore;
 import io.waystation.wire.jms.JmsField;
 import io.waystation.wire.jms.JmsFields;
 

@@ -9,7 +9,7 @@ import io.waystation.broker.jms.store.Row;
 import io.waystation.broker.jms.store.RowWriter;
 import io.waystation.broker.jms.store.Rows;
 import io.waystation.broker.jms.store.Table;
-import io.waystation.spi.access.Permission;
+import io.waystation.internal.access.Permission;
 import io.waystation.wire.WireException;
 import io.waystation.wire.jms.JmsAddress;
 import io.waystation.wire.jms.JmsError;

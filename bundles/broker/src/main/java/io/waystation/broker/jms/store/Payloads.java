@@ -1,8 +1,8 @@
 package io.waystation.broker.jms.store;
 
 import io.waystation.broker.group.jms.JmsLog;
+import io.waystation.internal.store.EntryReader;
 import io.waystation.spi.WaystationException;
-import io.waystation.spi.store.EntryReader;
 import io.waystation.wire.jms.JmsError;
 
 import org.jspecify.annotations.Nullable;

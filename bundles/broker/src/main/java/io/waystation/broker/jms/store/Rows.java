@@ -4,7 +4,7 @@ import io.waystation.broker.group.command.Completion;
 import io.waystation.broker.group.command.Refusal;
 import io.waystation.broker.group.jms.JmsLog;
 import io.waystation.broker.jms.store.PendingChanges.Change;
-import io.waystation.spi.store.StateChanges;
+import io.waystation.internal.store.StateChanges;
 
 import org.jspecify.annotations.Nullable;
 

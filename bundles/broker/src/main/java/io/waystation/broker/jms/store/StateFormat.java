@@ -1,8 +1,8 @@
 package io.waystation.broker.jms.store;
 
 import io.waystation.broker.group.jms.JmsLog;
+import io.waystation.internal.store.StateTable;
 import io.waystation.spi.WaystationException;
-import io.waystation.spi.store.StateTable;
 
 /**
  * The format version of the JMS rows. It is stored with them, so that a new master continues in the

@@ -7,7 +7,7 @@ import io.waystation.broker.group.state.GroupView;
 import io.waystation.broker.remoting.BrokerContext;
 import io.waystation.broker.remoting.session.ConsumerSession;
 import io.waystation.broker.remoting.session.Sessions;
-import io.waystation.spi.store.QueueIndex;
+import io.waystation.internal.store.QueueIndex;
 import io.waystation.wire.body.ConsumerData;
 import io.waystation.wire.body.SubscriptionData;
 

@@ -10,7 +10,7 @@ import io.waystation.broker.group.state.GroupView;
 import io.waystation.broker.remoting.Refusals;
 import io.waystation.broker.remoting.session.ConsumerSession;
 import io.waystation.broker.remoting.session.Sessions;
-import io.waystation.spi.settings.data.TopicPolicy;
+import io.waystation.internal.settings.data.TopicPolicy;
 import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.ResponseCode;
 import io.waystation.wire.WireException;

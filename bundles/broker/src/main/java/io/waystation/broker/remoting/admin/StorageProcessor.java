@@ -5,7 +5,7 @@ import io.waystation.broker.group.command.Reply;
 import io.waystation.broker.group.storage.StorageGuard;
 import io.waystation.broker.remoting.BrokerContext;
 import io.waystation.broker.remoting.Refusals;
-import io.waystation.spi.status.StorageStatus;
+import io.waystation.internal.status.StorageStatus;
 import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.ResponseCode;
 import io.waystation.wire.WireException;

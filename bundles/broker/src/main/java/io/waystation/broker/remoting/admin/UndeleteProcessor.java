@@ -7,7 +7,7 @@ import io.waystation.broker.group.storage.StorageGuard;
 import io.waystation.broker.group.undelete.UndeleteCommands;
 import io.waystation.broker.remoting.BrokerContext;
 import io.waystation.broker.remoting.Refusals;
-import io.waystation.spi.store.QueueIndex;
+import io.waystation.internal.store.QueueIndex;
 import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.ResponseCode;
 import io.waystation.wire.body.TextTable;

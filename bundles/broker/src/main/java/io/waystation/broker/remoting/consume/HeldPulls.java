@@ -1,6 +1,6 @@
 package io.waystation.broker.remoting.consume;
 
-import io.waystation.spi.alarm.SharedLimit;
+import io.waystation.internal.alarm.SharedLimit;
 import io.waystation.spi.env.NodeClock;
 
 import java.util.ArrayList;

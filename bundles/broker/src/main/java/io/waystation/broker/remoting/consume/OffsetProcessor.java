@@ -13,7 +13,7 @@ import io.waystation.broker.remoting.Refusals;
 import io.waystation.broker.remoting.session.ConsumerSession;
 import io.waystation.broker.remoting.session.PendingReset;
 import io.waystation.broker.remoting.session.Sessions;
-import io.waystation.spi.store.QueueIndex;
+import io.waystation.internal.store.QueueIndex;
 import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.ResponseCode;
 import io.waystation.wire.WaystationRequestCode;

@@ -2,7 +2,7 @@ package io.waystation.broker.remoting.consume;
 
 import io.waystation.broker.filter.MessageFilter;
 import io.waystation.broker.rate.Permits;
-import io.waystation.spi.store.QueueIndex;
+import io.waystation.internal.store.QueueIndex;
 import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.header.PullRequestHeader;
 import io.waystation.wire.net.RemotingChannel;

@@ -4,9 +4,9 @@ import io.waystation.broker.group.command.Refusal;
 import io.waystation.broker.group.site.SiteGate;
 import io.waystation.broker.remoting.BrokerContext;
 import io.waystation.broker.remoting.BrokerOptions;
+import io.waystation.internal.route.BrokerRoute;
+import io.waystation.internal.route.PublishedAddress;
 import io.waystation.spi.NodeId;
-import io.waystation.spi.route.BrokerRoute;
-import io.waystation.spi.route.PublishedAddress;
 
 import java.util.List;
 import java.util.concurrent.TimeUnit;

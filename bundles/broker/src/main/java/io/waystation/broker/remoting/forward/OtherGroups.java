@@ -2,10 +2,10 @@ package io.waystation.broker.remoting.forward;
 
 import io.waystation.broker.remoting.BrokerContext;
 import io.waystation.broker.remoting.BrokerOptions;
+import io.waystation.internal.access.ClientAccess;
+import io.waystation.internal.route.BrokerRoute;
+import io.waystation.internal.route.TopicRoute;
 import io.waystation.spi.GroupName;
-import io.waystation.spi.access.ClientAccess;
-import io.waystation.spi.route.BrokerRoute;
-import io.waystation.spi.route.TopicRoute;
 import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.header.SendRequestHeader;
 import io.waystation.wire.message.Names;

@@ -2,8 +2,8 @@ package io.waystation.broker.remoting.forward;
 
 import io.waystation.broker.acl.RequestSignatures;
 import io.waystation.broker.remoting.session.ClientProfile;
-import io.waystation.spi.access.ClientAccess;
-import io.waystation.spi.access.ClientRights;
+import io.waystation.internal.access.ClientAccess;
+import io.waystation.internal.access.ClientRights;
 import io.waystation.wire.Credentials;
 import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.RequestCode;

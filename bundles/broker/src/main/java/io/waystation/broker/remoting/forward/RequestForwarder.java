@@ -7,7 +7,7 @@ import io.waystation.broker.limits.ClientCompatibility;
 import io.waystation.broker.remoting.BrokerContext;
 import io.waystation.broker.remoting.Refusals;
 import io.waystation.broker.timer.OnDemandTimer;
-import io.waystation.spi.access.ClientAccess;
+import io.waystation.internal.access.ClientAccess;
 import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.ResponseCode;
 import io.waystation.wire.header.SendRequestHeader;

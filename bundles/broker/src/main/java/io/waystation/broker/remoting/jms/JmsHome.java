@@ -3,11 +3,11 @@ package io.waystation.broker.remoting.jms;
 import io.waystation.broker.group.format.TopicSettings;
 import io.waystation.broker.remoting.BrokerOptions;
 import io.waystation.broker.remoting.GroupTopology;
+import io.waystation.internal.route.RouteRegistry;
+import io.waystation.internal.route.TopicRoute;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.Term;
 import io.waystation.spi.env.SerialExecutor;
-import io.waystation.spi.route.RouteRegistry;
-import io.waystation.spi.route.TopicRoute;
 import io.waystation.wire.jms.JmsProtocol;
 
 import org.jspecify.annotations.Nullable;

@@ -10,7 +10,7 @@ import io.waystation.broker.group.pending.TransactionEnd;
 import io.waystation.broker.remoting.BrokerContext;
 import io.waystation.broker.remoting.Refusals;
 import io.waystation.broker.remoting.session.Sessions;
-import io.waystation.spi.access.Permission;
+import io.waystation.internal.access.Permission;
 import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.RequestCode;
 import io.waystation.wire.ResponseCode;

@@ -2,7 +2,7 @@ package io.waystation.broker.remoting.resend;
 
 import io.waystation.broker.group.format.TopicSettings;
 import io.waystation.broker.group.state.GroupView;
-import io.waystation.spi.store.MessageSink;
+import io.waystation.internal.store.MessageSink;
 import io.waystation.wire.message.MessageProperties;
 import io.waystation.wire.message.PropertyName;
 import io.waystation.wire.message.StoredMessage;

@@ -3,12 +3,12 @@ package io.waystation.broker.remoting.session;
 import io.waystation.broker.filter.MessageFilter;
 import io.waystation.broker.group.format.Names;
 import io.waystation.broker.remoting.session.ConsumerSession.Subscription;
+import io.waystation.internal.store.MessageSink;
+import io.waystation.internal.store.QueueIndex;
+import io.waystation.internal.store.QueueIndex.Limits;
+import io.waystation.internal.store.QueueIndex.QueueRead;
 import io.waystation.spi.alarm.ReplicaAlarm;
 import io.waystation.spi.alarm.ReplicaAlarms;
-import io.waystation.spi.store.MessageSink;
-import io.waystation.spi.store.QueueIndex;
-import io.waystation.spi.store.QueueIndex.Limits;
-import io.waystation.spi.store.QueueIndex.QueueRead;
 
 import java.nio.ByteBuffer;
 import java.util.List;

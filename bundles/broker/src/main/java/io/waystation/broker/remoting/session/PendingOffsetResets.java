@@ -2,8 +2,8 @@ package io.waystation.broker.remoting.session;
 
 import io.waystation.broker.group.metadata.ResetLog;
 import io.waystation.broker.group.state.GroupView;
+import io.waystation.internal.alarm.SharedLimit;
 import io.waystation.spi.alarm.ReplicaAlarms;
-import io.waystation.spi.alarm.SharedLimit;
 import io.waystation.spi.env.NodeClock;
 import io.waystation.wire.ResponseCode;
 import io.waystation.wire.WireException;

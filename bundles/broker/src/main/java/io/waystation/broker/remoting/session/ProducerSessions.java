@@ -1,7 +1,7 @@
 package io.waystation.broker.remoting.session;
 
 import io.waystation.broker.acl.ChannelUser;
-import io.waystation.spi.access.Permission;
+import io.waystation.internal.access.Permission;
 import io.waystation.wire.body.HeartbeatData;
 import io.waystation.wire.net.RemotingChannel;
 

@@ -4,9 +4,9 @@ import io.waystation.broker.group.format.RedeliveryMark;
 import io.waystation.broker.group.metadata.RedeliveryLog;
 import io.waystation.broker.group.state.GroupView;
 import io.waystation.broker.limits.ClientCompatibility;
+import io.waystation.internal.store.QueueIndex;
+import io.waystation.internal.store.QueueIndex.Hole;
 import io.waystation.spi.env.NodeClock;
-import io.waystation.spi.store.QueueIndex;
-import io.waystation.spi.store.QueueIndex.Hole;
 import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.net.RemotingChannel;
 

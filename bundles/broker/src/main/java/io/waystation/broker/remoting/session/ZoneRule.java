@@ -1,8 +1,8 @@
 package io.waystation.broker.remoting.session;
 
-import io.waystation.spi.route.ClientZones;
-import io.waystation.spi.route.RouteRegistry;
-import io.waystation.spi.route.ZoneNetworks;
+import io.waystation.internal.route.ClientZones;
+import io.waystation.internal.route.RouteRegistry;
+import io.waystation.internal.route.ZoneNetworks;
 import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.header.RouteRequestHeader;
 import io.waystation.wire.net.RemotingChannel;

@@ -1,9 +1,9 @@
 package io.waystation.broker.replica.scrub;
 
+import io.waystation.internal.store.GroupStore;
+import io.waystation.internal.store.StoreDamage;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.alarm.ReplicaAlarms;
-import io.waystation.spi.store.GroupStore;
-import io.waystation.spi.store.StoreDamage;
 
 /** Keeps the {@code REPLICA_DAMAGED} alarm raised while a store reports damage. Not thread-safe. */
 public final class DamageAlarm {

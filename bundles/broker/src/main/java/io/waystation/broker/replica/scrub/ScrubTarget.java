@@ -1,9 +1,9 @@
 package io.waystation.broker.replica.scrub;
 
+import io.waystation.internal.store.GroupStore;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.alarm.ReplicaAlarm;
-import io.waystation.spi.store.GroupStore;
 
 import java.nio.file.Path;
 

@@ -1,13 +1,13 @@
 package io.waystation.broker.replica.scrub;
 
+import io.waystation.internal.file.DurableFiles;
+import io.waystation.internal.store.StoreScrub;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
 import io.waystation.spi.env.NodeClock;
 import io.waystation.spi.env.NodeEnvironment;
 import io.waystation.spi.env.SerialExecutor;
-import io.waystation.spi.file.DurableFiles;
-import io.waystation.spi.store.StoreScrub;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -3,8 +3,8 @@ package io.waystation.broker.replica.verify;
 import io.waystation.broker.replica.verify.DigestMessage.Request;
 import io.waystation.broker.replica.verify.DigestMessage.Response;
 import io.waystation.broker.replica.verify.DigestMessage.State;
+import io.waystation.internal.store.GroupStore;
 import io.waystation.spi.NodeId;
-import io.waystation.spi.store.GroupStore;
 
 import org.jspecify.annotations.Nullable;
 

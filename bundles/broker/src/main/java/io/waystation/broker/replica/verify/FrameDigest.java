@@ -1,11 +1,11 @@
 package io.waystation.broker.replica.verify;
 
+import io.waystation.internal.store.StoreDamagedException;
 import io.waystation.spi.Term;
 import io.waystation.spi.log.BatchRecord;
 import io.waystation.spi.log.FrameKind;
 import io.waystation.spi.log.LogFrame;
 import io.waystation.spi.log.MessageLog;
-import io.waystation.spi.store.StoreDamagedException;
 
 import org.jspecify.annotations.Nullable;
 

@@ -3,12 +3,12 @@ package io.waystation.broker.replica.verify;
 import io.waystation.broker.replica.verify.DigestMessage.Request;
 import io.waystation.broker.replica.verify.DigestMessage.Response;
 import io.waystation.broker.replica.verify.DigestMessage.State;
+import io.waystation.internal.transport.ChannelListener;
+import io.waystation.internal.transport.NodeChannel;
+import io.waystation.internal.transport.NodeTransport;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.WaystationException;
-import io.waystation.spi.transport.ChannelListener;
-import io.waystation.spi.transport.NodeChannel;
-import io.waystation.spi.transport.NodeTransport;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

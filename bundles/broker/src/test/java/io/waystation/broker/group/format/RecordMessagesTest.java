@@ -4,11 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.waystation.broker.group.GroupFixture;
 import io.waystation.broker.group.pending.TransactionEnd;
+import io.waystation.internal.replication.KeptMessage;
 import io.waystation.spi.Term;
 import io.waystation.spi.log.BatchRecord;
 import io.waystation.spi.log.FrameKind;
 import io.waystation.spi.log.LogFrame;
-import io.waystation.spi.replication.KeptMessage;
 import io.waystation.wire.message.StoredMessage;
 
 import org.junit.jupiter.api.BeforeEach;

@@ -3,10 +3,10 @@ package io.waystation.broker.group.pop;
 import io.waystation.broker.group.command.Refusal;
 import io.waystation.broker.group.format.PopHolder;
 import io.waystation.broker.group.format.PopReceipt;
-import io.waystation.spi.store.MessageSink;
-import io.waystation.spi.store.QueueIndex;
-import io.waystation.spi.store.QueueIndex.Limits;
-import io.waystation.spi.store.QueueIndex.QueueRead;
+import io.waystation.internal.store.MessageSink;
+import io.waystation.internal.store.QueueIndex;
+import io.waystation.internal.store.QueueIndex.Limits;
+import io.waystation.internal.store.QueueIndex.QueueRead;
 import io.waystation.wire.message.StoredMessage;
 
 import org.jspecify.annotations.Nullable;

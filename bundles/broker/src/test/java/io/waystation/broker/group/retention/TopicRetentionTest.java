@@ -12,9 +12,9 @@ import io.waystation.broker.group.format.ReclaimEntry;
 import io.waystation.broker.group.format.TopicSettings;
 import io.waystation.broker.group.pop.PopProbe;
 import io.waystation.broker.memory.MemoryGroupStore;
+import io.waystation.internal.settings.data.TopicPolicy;
 import io.waystation.spi.alarm.ReplicaAlarm;
 import io.waystation.spi.cluster.FeatureLevel;
-import io.waystation.spi.settings.data.TopicPolicy;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

@@ -11,14 +11,14 @@ import io.waystation.broker.group.config.GroupSetup;
 import io.waystation.broker.group.config.GroupSetup.Retention;
 import io.waystation.broker.memory.MemoryGroupStore;
 import io.waystation.broker.replica.RestoredStore;
+import io.waystation.internal.settings.data.DataSetting;
+import io.waystation.internal.settings.data.DataSettings;
+import io.waystation.internal.settings.data.TopicPolicy;
+import io.waystation.internal.store.BackupSettings;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.spi.replication.GroupOptions;
-import io.waystation.spi.settings.data.DataSetting;
-import io.waystation.spi.settings.data.DataSettings;
-import io.waystation.spi.settings.data.TopicPolicy;
-import io.waystation.spi.store.BackupSettings;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

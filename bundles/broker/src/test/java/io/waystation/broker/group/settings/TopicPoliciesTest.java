@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.waystation.broker.group.config.DataRules;
 import io.waystation.broker.group.config.TopicPolicies;
 import io.waystation.broker.group.format.Names;
-import io.waystation.spi.settings.data.TopicPolicy;
+import io.waystation.internal.settings.data.TopicPolicy;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -2,7 +2,7 @@ package io.waystation.broker.group.site;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.waystation.spi.site.SiteEpoch;
+import io.waystation.internal.site.SiteEpoch;
 
 import org.junit.jupiter.api.Test;
 

@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.waystation.broker.group.pop.PopFixture;
+import io.waystation.internal.site.SiteConfiguration;
+import io.waystation.internal.site.SiteStatus;
 import io.waystation.spi.GroupName;
-import io.waystation.spi.site.SiteConfiguration;
-import io.waystation.spi.site.SiteStatus;
 
 import org.junit.jupiter.api.Test;
 

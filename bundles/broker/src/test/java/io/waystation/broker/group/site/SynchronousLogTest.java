@@ -10,11 +10,11 @@ import io.waystation.broker.group.format.MessageDraft;
 import io.waystation.broker.group.pending.TransactionEnd;
 import io.waystation.broker.group.pop.PopFixture;
 import io.waystation.broker.group.pop.PopProbe;
+import io.waystation.internal.site.LogPoint;
+import io.waystation.internal.site.SiteAuthority;
+import io.waystation.internal.site.SiteEpoch;
+import io.waystation.internal.site.SiteRole;
 import io.waystation.spi.cluster.FeatureLevel;
-import io.waystation.spi.site.LogPoint;
-import io.waystation.spi.site.SiteAuthority;
-import io.waystation.spi.site.SiteEpoch;
-import io.waystation.spi.site.SiteRole;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

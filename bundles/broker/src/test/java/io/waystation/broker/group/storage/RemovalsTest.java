@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import io.waystation.broker.group.format.Removal;
 import io.waystation.broker.group.format.RemovalCause;
 import io.waystation.broker.group.metadata.RemovalLog;
+import io.waystation.internal.store.StateChanges;
 import io.waystation.spi.cluster.FeatureLevel;
-import io.waystation.spi.store.StateChanges;
 
 import org.junit.jupiter.api.Test;
 

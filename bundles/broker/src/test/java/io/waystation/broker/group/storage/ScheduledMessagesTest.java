@@ -8,7 +8,7 @@ import io.waystation.broker.group.format.Deletion;
 import io.waystation.broker.group.health.DiskUsage;
 import io.waystation.broker.group.pending.ScheduledMessages;
 import io.waystation.broker.group.pending.ScheduledMessages.Page;
-import io.waystation.spi.status.Holding;
+import io.waystation.internal.status.Holding;
 
 import org.junit.jupiter.api.Test;
 

@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.waystation.broker.group.GroupFixture;
 import io.waystation.broker.group.config.GroupSetup;
 import io.waystation.broker.group.format.MessageDraft;
+import io.waystation.internal.status.Holding;
+import io.waystation.internal.status.StorageStatus;
 import io.waystation.spi.alarm.ReplicaAlarm;
-import io.waystation.spi.status.Holding;
-import io.waystation.spi.status.StorageStatus;
 
 import java.util.List;
 import java.util.Objects;

@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.waystation.broker.group.health.DiskUsage;
+import io.waystation.internal.status.Holding;
+import io.waystation.internal.status.StorageStatus;
 import io.waystation.spi.NodeId;
-import io.waystation.spi.status.Holding;
-import io.waystation.spi.status.StorageStatus;
 
 import org.junit.jupiter.api.Test;
 

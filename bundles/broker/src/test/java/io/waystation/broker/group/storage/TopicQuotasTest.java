@@ -7,8 +7,8 @@ import io.waystation.broker.group.GroupFixture;
 import io.waystation.broker.group.format.MessageDraft;
 import io.waystation.broker.group.format.TopicSettings;
 import io.waystation.broker.group.retention.PolicyCommands;
-import io.waystation.spi.settings.data.TopicPolicy;
-import io.waystation.spi.status.Holding;
+import io.waystation.internal.settings.data.TopicPolicy;
+import io.waystation.internal.status.Holding;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -7,10 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import io.waystation.broker.memory.StepEnvironment;
 import io.waystation.broker.memory.StepExecutor;
 import io.waystation.broker.node.BrokerFixture;
+import io.waystation.internal.route.BrokerRoute;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.Term;
-import io.waystation.spi.route.BrokerRoute;
 import io.waystation.wire.jms.JmsProtocol;
 
 import org.junit.jupiter.api.Test;

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.waystation.broker.remoting.session.ZoneRule.Inputs;
-import io.waystation.spi.route.ZoneNetworks;
+import io.waystation.internal.route.ZoneNetworks;
 
 import org.junit.jupiter.api.Test;
 

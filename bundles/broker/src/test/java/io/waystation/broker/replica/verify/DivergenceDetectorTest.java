@@ -5,11 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.waystation.broker.memory.MemoryGroupStore;
 import io.waystation.broker.replica.verify.DigestMessage.Response;
+import io.waystation.internal.store.StateChanges;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.Term;
 import io.waystation.spi.log.FrameKind;
 import io.waystation.spi.log.LogFrame;
-import io.waystation.spi.store.StateChanges;
 
 import org.junit.jupiter.api.Test;
 

@@ -4,12 +4,12 @@ import com.fasterxml.jackson.databind.JsonNode;
 
 import io.waystation.apiclient.ApiClient;
 import io.waystation.apiclient.ApiException;
+import io.waystation.internal.access.ClientAccess;
+import io.waystation.internal.cluster.UpgradeChoice;
+import io.waystation.internal.file.Marker;
+import io.waystation.internal.site.SiteConfiguration;
 import io.waystation.launcher.cli.GlobalOptions;
-import io.waystation.spi.access.ClientAccess;
 import io.waystation.spi.cluster.FeatureLevel;
-import io.waystation.spi.cluster.UpgradeChoice;
-import io.waystation.spi.file.Marker;
-import io.waystation.spi.site.SiteConfiguration;
 import io.waystation.spi.text.Text;
 
 import org.jspecify.annotations.Nullable;

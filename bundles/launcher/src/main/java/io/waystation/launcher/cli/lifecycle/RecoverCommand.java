@@ -1,5 +1,6 @@
 package io.waystation.launcher.cli.lifecycle;
 
+import io.waystation.internal.recovery.QuorumRecovery;
 import io.waystation.launcher.cli.GlobalOptions;
 import io.waystation.launcher.cli.SettingOptions;
 import io.waystation.launcher.cli.Table;
@@ -14,7 +15,6 @@ import io.waystation.launcher.host.NativeLibraries;
 import io.waystation.launcher.node.ClusterRecovery;
 import io.waystation.launcher.node.StoredBackups;
 import io.waystation.spi.NodeId;
-import io.waystation.spi.recovery.QuorumRecovery;
 
 import org.jspecify.annotations.Nullable;
 

@@ -6,12 +6,12 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import io.waystation.apiclient.ApiClient;
+import io.waystation.internal.file.DurableFiles;
 import io.waystation.launcher.cli.CommandGroup;
 import io.waystation.launcher.cli.ConsoleCommand;
 import io.waystation.launcher.cli.Request;
 import io.waystation.launcher.cli.RequestCommand;
 import io.waystation.launcher.home.StartException;
-import io.waystation.spi.file.DurableFiles;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;

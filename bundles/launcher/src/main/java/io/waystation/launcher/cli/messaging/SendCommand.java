@@ -4,11 +4,11 @@ import io.waystation.client.Message;
 import io.waystation.client.Producer;
 import io.waystation.client.ProducerOptions;
 import io.waystation.client.Waystation;
+import io.waystation.internal.log.MessageLimits;
 import io.waystation.launcher.cli.ClusterCommand;
 import io.waystation.launcher.cli.DurationIn;
 import io.waystation.launcher.home.StartException;
 import io.waystation.launcher.host.FileErrors;
-import io.waystation.spi.log.MessageLimits;
 
 import org.jspecify.annotations.Nullable;
 

@@ -7,12 +7,12 @@ import io.waystation.drill.Fault;
 import io.waystation.drill.cluster.ClusterPlan;
 import io.waystation.drill.cluster.LocalCluster;
 import io.waystation.drill.cluster.SiteLayout;
+import io.waystation.internal.settings.catalog.SettingsCatalog;
+import io.waystation.internal.site.SiteConfiguration;
 import io.waystation.launcher.cli.DurationIn;
 import io.waystation.launcher.cli.SettingOptions;
 import io.waystation.launcher.home.Installation;
 import io.waystation.launcher.home.StartException;
-import io.waystation.spi.settings.catalog.SettingsCatalog;
-import io.waystation.spi.site.SiteConfiguration;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,7 +1,7 @@
 package io.waystation.launcher.cli.node;
 
+import io.waystation.internal.site.SiteConfiguration;
 import io.waystation.spi.WaystationException;
-import io.waystation.spi.site.SiteConfiguration;
 
 import org.jspecify.annotations.Nullable;
 

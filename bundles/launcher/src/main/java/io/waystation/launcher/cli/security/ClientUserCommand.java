@@ -5,13 +5,13 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 
 import io.waystation.apiclient.ApiClient;
+import io.waystation.internal.access.ClientKeys;
 import io.waystation.launcher.cli.CommandGroup;
 import io.waystation.launcher.cli.ConsoleCommand;
 import io.waystation.launcher.cli.Request;
 import io.waystation.launcher.cli.RequestCommand;
 import io.waystation.launcher.home.StartException;
 import io.waystation.launcher.host.FileErrors;
-import io.waystation.spi.access.ClientKeys;
 import io.waystation.spi.settings.SettingText;
 import io.waystation.wire.Credentials;
 

@@ -1,10 +1,10 @@
 package io.waystation.management.cluster.config;
 
 import io.waystation.controller.GroupRecord;
+import io.waystation.internal.replication.ZonePolicy;
+import io.waystation.internal.route.FloatingAddress;
+import io.waystation.internal.route.PublishedAddress;
 import io.waystation.spi.replication.GroupOptions.BelowMinimum;
-import io.waystation.spi.replication.ZonePolicy;
-import io.waystation.spi.route.FloatingAddress;
-import io.waystation.spi.route.PublishedAddress;
 
 import java.util.ArrayList;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.waystation.management.cluster.config;
 
 import io.waystation.controller.Configuration;
-import io.waystation.spi.route.ClientZones;
-import io.waystation.spi.route.ZoneNetworks;
+import io.waystation.internal.route.ClientZones;
+import io.waystation.internal.route.ZoneNetworks;
 
 import org.jspecify.annotations.Nullable;
 

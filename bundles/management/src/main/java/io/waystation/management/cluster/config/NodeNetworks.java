@@ -1,10 +1,10 @@
 package io.waystation.management.cluster.config;
 
 import io.waystation.controller.Configuration;
+import io.waystation.internal.route.ClientNetworks;
+import io.waystation.internal.route.ZoneNetworks;
 import io.waystation.management.core.metadata.NodeMetadata;
 import io.waystation.management.core.state.KeyValueCache;
-import io.waystation.spi.route.ClientNetworks;
-import io.waystation.spi.route.ZoneNetworks;
 
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;

@@ -1,5 +1,7 @@
 package io.waystation.management.cluster.event;
 
+import io.waystation.internal.site.DisasterRecovery;
+import io.waystation.internal.site.SiteConfigurations;
 import io.waystation.management.Dynamic;
 import io.waystation.management.core.audit.AuditStore;
 import io.waystation.management.core.auth.ActionGuard;
@@ -11,8 +13,6 @@ import io.waystation.management.core.rpc.NodeCalls;
 import io.waystation.management.core.state.Controller;
 import io.waystation.management.monitoring.alert.AlarmBoard;
 import io.waystation.management.monitoring.alert.EndedAlarms;
-import io.waystation.spi.site.DisasterRecovery;
-import io.waystation.spi.site.SiteConfigurations;
 
 import java.time.InstantSource;
 import java.util.List;

@@ -1,10 +1,10 @@
 package io.waystation.management.cluster.event;
 
+import io.waystation.internal.site.SiteConfiguration;
+import io.waystation.internal.site.SiteConfigurations;
 import io.waystation.management.Change;
 import io.waystation.management.core.auth.ActionGuard;
 import io.waystation.management.core.feature.Duty;
-import io.waystation.spi.site.SiteConfiguration;
-import io.waystation.spi.site.SiteConfigurations;
 
 import java.util.Optional;
 

@@ -1,11 +1,11 @@
 package io.waystation.management.cluster.event;
 
+import io.waystation.internal.site.DisasterRecovery;
+import io.waystation.internal.site.SiteEpoch;
 import io.waystation.management.Change;
 import io.waystation.management.core.audit.AuditRecord;
 import io.waystation.management.core.audit.AuditStore;
 import io.waystation.management.core.auth.ActionGuard;
-import io.waystation.spi.site.DisasterRecovery;
-import io.waystation.spi.site.SiteEpoch;
 
 import java.util.Comparator;
 import java.util.HashMap;

@@ -1,9 +1,9 @@
 package io.waystation.management.cluster.plugin;
 
+import io.waystation.internal.access.ClientPort;
+import io.waystation.internal.access.ClientPorts;
 import io.waystation.management.core.rpc.NodeCall;
 import io.waystation.management.core.rpc.NodeCalls;
-import io.waystation.spi.access.ClientPort;
-import io.waystation.spi.access.ClientPorts;
 
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;

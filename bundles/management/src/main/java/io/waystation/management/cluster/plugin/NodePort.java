@@ -1,6 +1,6 @@
 package io.waystation.management.cluster.plugin;
 
-import io.waystation.spi.access.ClientPort;
+import io.waystation.internal.access.ClientPort;
 
 /**
  * A protocol plugin's port on a node, or the reason why none is listed for that node.

@@ -1,5 +1,6 @@
 package io.waystation.management.cluster.plugin;
 
+import io.waystation.internal.file.DurableFiles;
 import io.waystation.management.Action;
 import io.waystation.management.ActionContext;
 import io.waystation.management.Change;
@@ -8,7 +9,6 @@ import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.Rejection;
 import io.waystation.management.Role;
-import io.waystation.spi.file.DurableFiles;
 
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleException;

@@ -1,6 +1,6 @@
 package io.waystation.management.cluster.rules;
 
-import io.waystation.spi.settings.data.DataSetting;
+import io.waystation.internal.settings.data.DataSetting;
 
 import org.jspecify.annotations.Nullable;
 

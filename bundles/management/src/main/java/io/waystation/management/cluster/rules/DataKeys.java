@@ -1,11 +1,11 @@
 package io.waystation.management.cluster.rules;
 
-import io.waystation.spi.settings.Owner;
+import io.waystation.internal.settings.Owner;
+import io.waystation.internal.settings.catalog.SettingsCatalog;
+import io.waystation.internal.settings.data.DataSetting;
+import io.waystation.internal.settings.data.DefaultAge;
+import io.waystation.internal.settings.data.UnsetLimits;
 import io.waystation.spi.settings.Setting;
-import io.waystation.spi.settings.catalog.SettingsCatalog;
-import io.waystation.spi.settings.data.DataSetting;
-import io.waystation.spi.settings.data.DefaultAge;
-import io.waystation.spi.settings.data.UnsetLimits;
 
 import java.util.Comparator;
 import java.util.Map;

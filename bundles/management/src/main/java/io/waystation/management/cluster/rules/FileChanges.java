@@ -1,9 +1,9 @@
 package io.waystation.management.cluster.rules;
 
+import io.waystation.internal.file.DurableFiles;
+import io.waystation.internal.settings.data.DataSetting;
+import io.waystation.internal.site.SiteConfiguration;
 import io.waystation.management.Change;
-import io.waystation.spi.file.DurableFiles;
-import io.waystation.spi.settings.data.DataSetting;
-import io.waystation.spi.site.SiteConfiguration;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

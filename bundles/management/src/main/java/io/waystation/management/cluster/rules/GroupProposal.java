@@ -1,7 +1,7 @@
 package io.waystation.management.cluster.rules;
 
-import io.waystation.spi.settings.data.DataSetting;
-import io.waystation.spi.settings.data.TopicPolicy;
+import io.waystation.internal.settings.data.DataSetting;
+import io.waystation.internal.settings.data.TopicPolicy;
 
 import java.util.List;
 import java.util.Map;

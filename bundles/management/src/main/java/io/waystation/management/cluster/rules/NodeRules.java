@@ -2,21 +2,21 @@ package io.waystation.management.cluster.rules;
 
 import io.waystation.controller.Configuration;
 import io.waystation.controller.admin.MetadataSource;
+import io.waystation.internal.alarm.NodeAlarmSource;
+import io.waystation.internal.env.BackgroundExecutor;
+import io.waystation.internal.settings.data.DataSetting;
+import io.waystation.internal.settings.data.DataSettings;
+import io.waystation.internal.site.SiteConfiguration;
+import io.waystation.internal.site.SiteConfigurations;
+import io.waystation.internal.transport.NodeTransport;
 import io.waystation.management.core.state.Controller;
 import io.waystation.management.core.state.LocalSettings;
 import io.waystation.management.security.acl.NodeAccess;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
-import io.waystation.spi.alarm.NodeAlarmSource;
 import io.waystation.spi.alarm.ReplicaAlarm;
 import io.waystation.spi.cluster.ClusterFeatures;
 import io.waystation.spi.cluster.FeatureLevel;
-import io.waystation.spi.env.BackgroundExecutor;
-import io.waystation.spi.settings.data.DataSetting;
-import io.waystation.spi.settings.data.DataSettings;
-import io.waystation.spi.site.SiteConfiguration;
-import io.waystation.spi.site.SiteConfigurations;
-import io.waystation.spi.transport.NodeTransport;
 
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;

@@ -1,10 +1,10 @@
 package io.waystation.management.cluster.rules;
 
 import io.waystation.controller.Configuration;
+import io.waystation.internal.settings.data.DataSetting;
 import io.waystation.management.cluster.config.ClusterConfiguration;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.replication.GroupOptions;
-import io.waystation.spi.settings.data.DataSetting;
 
 import java.util.List;
 import java.util.Map;

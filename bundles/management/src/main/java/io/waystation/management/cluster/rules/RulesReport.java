@@ -1,10 +1,10 @@
 package io.waystation.management.cluster.rules;
 
+import io.waystation.internal.settings.data.DataSetting;
+import io.waystation.internal.settings.data.DataSettings;
+import io.waystation.internal.settings.data.UnsetLimits;
+import io.waystation.internal.site.SiteConfiguration;
 import io.waystation.spi.GroupName;
-import io.waystation.spi.settings.data.DataSetting;
-import io.waystation.spi.settings.data.DataSettings;
-import io.waystation.spi.settings.data.UnsetLimits;
-import io.waystation.spi.site.SiteConfiguration;
 
 import java.util.Map;
 import java.util.Set;

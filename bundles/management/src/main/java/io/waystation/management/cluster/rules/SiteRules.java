@@ -1,9 +1,9 @@
 package io.waystation.management.cluster.rules;
 
+import io.waystation.internal.settings.data.DataSetting;
+import io.waystation.internal.settings.data.TopicPolicy;
+import io.waystation.internal.site.SiteConfiguration;
 import io.waystation.spi.NodeId;
-import io.waystation.spi.settings.data.DataSetting;
-import io.waystation.spi.settings.data.TopicPolicy;
-import io.waystation.spi.site.SiteConfiguration;
 
 import java.util.HashMap;
 import java.util.List;

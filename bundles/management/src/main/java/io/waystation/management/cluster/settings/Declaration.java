@@ -1,9 +1,9 @@
 package io.waystation.management.cluster.settings;
 
 import io.waystation.controller.options.ConfigurationCatalogue;
+import io.waystation.internal.settings.catalog.SettingsCatalog;
 import io.waystation.spi.settings.Setting;
 import io.waystation.spi.settings.ValueType;
-import io.waystation.spi.settings.catalog.SettingsCatalog;
 import io.waystation.spi.text.Text;
 
 import java.util.List;

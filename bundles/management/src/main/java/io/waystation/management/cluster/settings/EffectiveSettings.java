@@ -1,5 +1,11 @@
 package io.waystation.management.cluster.settings;
 
+import io.waystation.internal.settings.Owner;
+import io.waystation.internal.settings.catalog.SettingsCatalog;
+import io.waystation.internal.settings.data.DataSetting;
+import io.waystation.internal.site.SiteConfiguration;
+import io.waystation.internal.site.SiteConfigurations;
+import io.waystation.internal.tls.NodeTls;
 import io.waystation.management.Dynamic;
 import io.waystation.management.Endpoint;
 import io.waystation.management.ManagementException;
@@ -7,13 +13,7 @@ import io.waystation.management.cluster.rules.DataKeys;
 import io.waystation.management.cluster.rules.NodeRules;
 import io.waystation.management.core.auth.SessionContext;
 import io.waystation.management.monitoring.alert.ClusterSettings;
-import io.waystation.spi.settings.Owner;
-import io.waystation.spi.settings.catalog.SettingsCatalog;
-import io.waystation.spi.settings.data.DataSetting;
-import io.waystation.spi.site.SiteConfiguration;
-import io.waystation.spi.site.SiteConfigurations;
 import io.waystation.spi.text.Text;
-import io.waystation.spi.tls.NodeTls;
 
 import java.util.ArrayList;
 import java.util.Comparator;

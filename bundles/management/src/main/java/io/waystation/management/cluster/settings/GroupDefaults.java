@@ -1,8 +1,8 @@
 package io.waystation.management.cluster.settings;
 
+import io.waystation.internal.settings.catalog.SettingsCatalog;
+import io.waystation.internal.settings.data.DefaultAge;
 import io.waystation.spi.settings.Setting;
-import io.waystation.spi.settings.catalog.SettingsCatalog;
-import io.waystation.spi.settings.data.DefaultAge;
 
 import java.util.Map;
 import java.util.Optional;

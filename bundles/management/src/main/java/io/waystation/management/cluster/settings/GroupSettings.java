@@ -2,6 +2,7 @@ package io.waystation.management.cluster.settings;
 
 import io.waystation.controller.Configuration;
 import io.waystation.controller.options.ConfigurationCatalogue;
+import io.waystation.internal.settings.catalog.SettingsCatalog;
 import io.waystation.management.Endpoint;
 import io.waystation.management.cluster.config.ClusterConfiguration;
 import io.waystation.management.cluster.config.ConfigurationState;
@@ -11,7 +12,6 @@ import io.waystation.spi.GroupName;
 import io.waystation.spi.replication.GroupOptions;
 import io.waystation.spi.settings.Scope;
 import io.waystation.spi.settings.Setting;
-import io.waystation.spi.settings.catalog.SettingsCatalog;
 
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.waystation.management.cluster.settings;
 
-import io.waystation.spi.site.SiteConfiguration;
+import io.waystation.internal.site.SiteConfiguration;
 
 import java.util.Set;
 

@@ -1,6 +1,9 @@
 package io.waystation.management.cluster.settings;
 
 import io.waystation.controller.GroupRecord;
+import io.waystation.internal.settings.catalog.SettingsCatalog;
+import io.waystation.internal.site.SiteConfiguration;
+import io.waystation.internal.site.SiteConfigurations;
 import io.waystation.management.Action;
 import io.waystation.management.ActionContext;
 import io.waystation.management.Change;
@@ -23,9 +26,6 @@ import io.waystation.management.core.rpc.NodeCalls;
 import io.waystation.management.core.state.Controller;
 import io.waystation.management.core.state.EnteredAge;
 import io.waystation.spi.settings.PluginSettings;
-import io.waystation.spi.settings.catalog.SettingsCatalog;
-import io.waystation.spi.site.SiteConfiguration;
-import io.waystation.spi.site.SiteConfigurations;
 import io.waystation.spi.text.Text;
 
 import java.util.ArrayList;

@@ -2,12 +2,12 @@ package io.waystation.management.cluster.settings;
 
 import io.waystation.controller.GroupRecord;
 import io.waystation.controller.admin.ControllerView;
+import io.waystation.internal.settings.catalog.SettingsCatalog;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.cluster.settings.SettingsPlan.Difference;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.replication.GroupOptions;
-import io.waystation.spi.settings.catalog.SettingsCatalog;
 import io.waystation.spi.text.Text;
 
 import java.util.ArrayList;

@@ -1,5 +1,6 @@
 package io.waystation.management.cluster.settings;
 
+import io.waystation.internal.transport.NodeTransport;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.cluster.rules.DataKeys;
@@ -10,7 +11,6 @@ import io.waystation.management.core.rpc.NodeCall;
 import io.waystation.management.core.rpc.NodeCalls;
 import io.waystation.management.core.state.LocalSettings;
 import io.waystation.spi.text.Text;
-import io.waystation.spi.transport.NodeTransport;
 
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;

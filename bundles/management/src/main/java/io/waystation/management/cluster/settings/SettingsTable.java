@@ -1,6 +1,7 @@
 package io.waystation.management.cluster.settings;
 
 import io.waystation.controller.GroupRecord;
+import io.waystation.internal.settings.catalog.SettingsCatalog;
 import io.waystation.management.cluster.rules.DataKeys;
 import io.waystation.management.cluster.settings.SettingState.State;
 import io.waystation.management.cluster.settings.SettingState.Value;
@@ -8,7 +9,6 @@ import io.waystation.management.cluster.settings.SettingsAgent.Snapshot;
 import io.waystation.spi.settings.PluginSettings;
 import io.waystation.spi.settings.Scope;
 import io.waystation.spi.settings.Setting;
-import io.waystation.spi.settings.catalog.SettingsCatalog;
 
 import java.util.ArrayList;
 import java.util.Collection;

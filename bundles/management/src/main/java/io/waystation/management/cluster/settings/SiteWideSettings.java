@@ -1,8 +1,8 @@
 package io.waystation.management.cluster.settings;
 
-import io.waystation.spi.settings.Owner;
+import io.waystation.internal.settings.Owner;
+import io.waystation.internal.settings.catalog.SettingsCatalog;
 import io.waystation.spi.settings.Setting;
-import io.waystation.spi.settings.catalog.SettingsCatalog;
 
 import java.util.List;
 

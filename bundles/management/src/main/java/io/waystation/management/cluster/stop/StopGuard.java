@@ -1,5 +1,6 @@
 package io.waystation.management.cluster.stop;
 
+import io.waystation.internal.topology.ClusterTopology;
 import io.waystation.management.cluster.RestartCoordinator;
 import io.waystation.management.cluster.stop.StopTurns.Intent;
 import io.waystation.management.core.connect.BrokerGroup;
@@ -9,7 +10,6 @@ import io.waystation.management.core.feature.LocalNode;
 import io.waystation.management.core.rpc.NodeCall;
 import io.waystation.management.core.rpc.NodeCalls;
 import io.waystation.management.core.rpc.NodeOutcomes;
-import io.waystation.spi.topology.ClusterTopology;
 
 import java.time.Duration;
 import java.util.List;

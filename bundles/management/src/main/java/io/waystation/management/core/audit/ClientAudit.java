@@ -2,9 +2,9 @@ package io.waystation.management.core.audit;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 
+import io.waystation.internal.access.ClientChange;
 import io.waystation.management.Change;
 import io.waystation.management.core.state.JsonMappers;
-import io.waystation.spi.access.ClientChange;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

@@ -1,8 +1,8 @@
 package io.waystation.management.core.auth;
 
 import io.waystation.controller.DocumentType;
+import io.waystation.internal.store.BackupSettings;
 import io.waystation.management.core.state.Setting;
-import io.waystation.spi.store.BackupSettings;
 
 import java.util.List;
 import java.util.Map;

@@ -2,13 +2,13 @@ package io.waystation.management.core.compat;
 
 import io.waystation.controller.KeyValues;
 import io.waystation.controller.compat.SharedLimits;
+import io.waystation.internal.file.DurableFiles;
 import io.waystation.management.ManagementException;
 import io.waystation.management.core.state.ChecksummedFile;
 import io.waystation.management.core.state.DamageAlarms;
 import io.waystation.management.core.state.H2Database;
 import io.waystation.management.core.state.SecretCipher;
 import io.waystation.management.core.state.SecretEntries;
-import io.waystation.spi.file.DurableFiles;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

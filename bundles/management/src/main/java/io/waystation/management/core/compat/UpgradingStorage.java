@@ -3,6 +3,7 @@ package io.waystation.management.core.compat;
 import io.waystation.controller.DocumentType;
 import io.waystation.controller.KeyValues;
 import io.waystation.controller.compat.SharedLimits;
+import io.waystation.internal.file.DurableFiles;
 import io.waystation.management.core.state.BrokerEntries;
 import io.waystation.management.core.state.DamageAlarms;
 import io.waystation.management.core.state.H2Database;
@@ -13,7 +14,6 @@ import io.waystation.management.core.state.Setting;
 import io.waystation.management.core.state.ValueFile;
 import io.waystation.spi.cluster.ClusterFeatures;
 import io.waystation.spi.cluster.FeatureLevel;
-import io.waystation.spi.file.DurableFiles;
 
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,10 +1,10 @@
 package io.waystation.management.core.connect;
 
+import io.waystation.internal.health.ClientPortHealth;
+import io.waystation.internal.health.DiskHealth;
 import io.waystation.management.Dynamic;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
-import io.waystation.spi.health.ClientPortHealth;
-import io.waystation.spi.health.DiskHealth;
 
 /**
  * The replicas that are unfit as master, because their disk is slow or their client port is

@@ -1,14 +1,14 @@
 package io.waystation.management.core.connect;
 
 import io.waystation.controller.admin.ControllerView;
+import io.waystation.internal.site.DisasterRecovery;
+import io.waystation.internal.site.SiteConfiguration;
+import io.waystation.internal.site.SiteConfigurations;
+import io.waystation.internal.topology.GroupDefinition;
+import io.waystation.internal.topology.NodeInfo;
+import io.waystation.internal.topology.Topology;
 import io.waystation.management.Dynamic;
 import io.waystation.spi.GroupName;
-import io.waystation.spi.site.DisasterRecovery;
-import io.waystation.spi.site.SiteConfiguration;
-import io.waystation.spi.site.SiteConfigurations;
-import io.waystation.spi.topology.GroupDefinition;
-import io.waystation.spi.topology.NodeInfo;
-import io.waystation.spi.topology.Topology;
 
 import java.util.List;
 import java.util.Map;

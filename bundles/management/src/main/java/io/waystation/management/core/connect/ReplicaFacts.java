@@ -1,10 +1,10 @@
 package io.waystation.management.core.connect;
 
+import io.waystation.internal.status.BrokerStatus;
+import io.waystation.internal.status.ReplicaStatistics;
 import io.waystation.management.core.connect.Replica.State;
 import io.waystation.spi.Term;
 import io.waystation.spi.alarm.ReplicaAlarm;
-import io.waystation.spi.status.BrokerStatus;
-import io.waystation.spi.status.ReplicaStatistics;
 import io.waystation.spi.text.Text;
 
 import java.util.List;

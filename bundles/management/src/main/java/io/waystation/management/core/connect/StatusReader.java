@@ -2,9 +2,9 @@ package io.waystation.management.core.connect;
 
 import io.waystation.client.Admin;
 import io.waystation.client.WaystationException;
+import io.waystation.internal.status.BrokerStatus;
+import io.waystation.internal.status.ReplicaStatistics;
 import io.waystation.management.core.connect.ClusterStatus.Group;
-import io.waystation.spi.status.BrokerStatus;
-import io.waystation.spi.status.ReplicaStatistics;
 import io.waystation.wire.body.BrokerData;
 
 import org.slf4j.Logger;

@@ -1,10 +1,10 @@
 package io.waystation.management.core.feature;
 
+import io.waystation.internal.alarm.NodeAlarmSource;
 import io.waystation.management.Dynamic;
 import io.waystation.management.core.rpc.CallServer;
 import io.waystation.management.core.rpc.NodeCall;
 import io.waystation.management.core.rpc.NodeCalls;
-import io.waystation.spi.alarm.NodeAlarmSource;
 
 import org.osgi.framework.BundleContext;
 import org.slf4j.Logger;

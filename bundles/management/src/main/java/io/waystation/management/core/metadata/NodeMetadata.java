@@ -1,6 +1,9 @@
 package io.waystation.management.core.metadata;
 
 import io.waystation.controller.schema.Schema;
+import io.waystation.internal.alarm.NodeAlarmSource;
+import io.waystation.internal.store.BackupSettings;
+import io.waystation.internal.transport.NodeTransport;
 import io.waystation.management.core.audit.AuditStore;
 import io.waystation.management.core.audit.ResultCodes;
 import io.waystation.management.core.compat.UpgradeDefaults;
@@ -12,11 +15,8 @@ import io.waystation.management.core.state.H2Database;
 import io.waystation.management.core.state.ImageStorage;
 import io.waystation.management.core.state.KeyValueCache;
 import io.waystation.management.core.state.SecretCipher;
-import io.waystation.spi.alarm.NodeAlarmSource;
 import io.waystation.spi.alarm.ReplicaAlarm;
 import io.waystation.spi.cluster.ClusterFeatures;
-import io.waystation.spi.store.BackupSettings;
-import io.waystation.spi.transport.NodeTransport;
 
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;

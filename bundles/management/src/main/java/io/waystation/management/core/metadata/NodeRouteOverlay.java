@@ -1,8 +1,8 @@
 package io.waystation.management.core.metadata;
 
 import io.waystation.controller.DocumentType;
+import io.waystation.internal.route.RouteOverlay;
 import io.waystation.management.core.state.KeyValueCache;
-import io.waystation.spi.route.RouteOverlay;
 
 import org.jspecify.annotations.Nullable;
 import org.osgi.service.component.annotations.Activate;

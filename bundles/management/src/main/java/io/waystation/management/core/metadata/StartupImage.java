@@ -2,10 +2,10 @@ package io.waystation.management.core.metadata;
 
 import io.waystation.controller.DocumentType;
 import io.waystation.controller.KeyValues;
+import io.waystation.internal.file.Marker;
 import io.waystation.management.core.state.ImageStorage;
 import io.waystation.management.core.state.MetadataImage;
 import io.waystation.management.core.state.Setting;
-import io.waystation.spi.file.Marker;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -1,12 +1,12 @@
 package io.waystation.management.core.outbound;
 
+import io.waystation.internal.tls.Pem;
+import io.waystation.internal.tls.TlsContexts;
+import io.waystation.internal.tls.TlsIdentity;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.text.Text;
-import io.waystation.spi.tls.Pem;
-import io.waystation.spi.tls.TlsContexts;
-import io.waystation.spi.tls.TlsIdentity;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,9 +1,9 @@
 package io.waystation.management.core.outbound;
 
 import io.waystation.controller.KeyValues;
+import io.waystation.internal.tls.Pem;
+import io.waystation.internal.tls.TlsIdentity;
 import io.waystation.management.ManagementException;
-import io.waystation.spi.tls.Pem;
-import io.waystation.spi.tls.TlsIdentity;
 
 import java.util.Optional;
 

@@ -1,9 +1,9 @@
 package io.waystation.management.core.outbound;
 
+import io.waystation.internal.tls.Pem;
 import io.waystation.management.Default;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
-import io.waystation.spi.tls.Pem;
 
 /**
  * An operator's input for the connections to outside services.

@@ -1,8 +1,8 @@
 package io.waystation.management.core.proxy;
 
+import io.waystation.internal.route.IpNetwork;
 import io.waystation.management.ManagementException;
 import io.waystation.management.Rejection;
-import io.waystation.spi.route.IpNetwork;
 
 import java.net.InetAddress;
 import java.util.List;

@@ -1,14 +1,14 @@
 package io.waystation.management.core.rpc;
 
+import io.waystation.internal.transport.ChannelListener;
+import io.waystation.internal.transport.NodeChannel;
+import io.waystation.internal.transport.NodeTransport;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.Rejection;
 import io.waystation.management.core.rpc.CallMessage.Kind;
 import io.waystation.management.core.rpc.NodeOutcomes.Outcome;
 import io.waystation.spi.NodeId;
-import io.waystation.spi.transport.ChannelListener;
-import io.waystation.spi.transport.NodeChannel;
-import io.waystation.spi.transport.NodeTransport;
 
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.InvalidSyntaxException;

@@ -14,6 +14,7 @@ import io.waystation.controller.admin.MastershipAdmin;
 import io.waystation.controller.admin.MetadataListener;
 import io.waystation.controller.admin.MetadataSource.Subscription;
 import io.waystation.controller.admin.TopologyAdmin;
+import io.waystation.internal.topology.Topology;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.Rejection;
@@ -23,7 +24,6 @@ import io.waystation.spi.Term;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
 import io.waystation.spi.text.Text;
-import io.waystation.spi.topology.Topology;
 
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceReference;

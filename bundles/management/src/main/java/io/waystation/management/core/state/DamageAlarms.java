@@ -1,6 +1,6 @@
 package io.waystation.management.core.state;
 
-import io.waystation.spi.alarm.NodeAlarmSource;
+import io.waystation.internal.alarm.NodeAlarmSource;
 import io.waystation.spi.alarm.ReplicaAlarm;
 
 import org.slf4j.Logger;

@@ -2,10 +2,10 @@ package io.waystation.management.core.state;
 
 import io.waystation.controller.schema.DatabaseDamage;
 import io.waystation.controller.schema.Schema;
+import io.waystation.internal.alarm.NodeAlarmSource;
+import io.waystation.internal.file.DurableFiles;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
-import io.waystation.spi.alarm.NodeAlarmSource;
-import io.waystation.spi.file.DurableFiles;
 import io.waystation.spi.text.Text;
 
 import org.h2.jdbcx.JdbcConnectionPool;

@@ -1,7 +1,7 @@
 package io.waystation.management.core.state;
 
 import io.waystation.controller.KeyValues;
-import io.waystation.spi.file.DurableFiles;
+import io.waystation.internal.file.DurableFiles;
 
 import java.io.DataInputStream;
 import java.io.DataOutputStream;

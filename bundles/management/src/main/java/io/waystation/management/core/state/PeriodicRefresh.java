@@ -1,7 +1,7 @@
 package io.waystation.management.core.state;
 
+import io.waystation.internal.env.BackgroundExecutor;
 import io.waystation.management.ManagementException;
-import io.waystation.spi.env.BackgroundExecutor;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -3,12 +3,12 @@ package io.waystation.management.core.state;
 import io.waystation.controller.DocumentType;
 import io.waystation.controller.KeyValues;
 import io.waystation.controller.compat.DocumentParts;
+import io.waystation.internal.secret.KeyRing;
+import io.waystation.internal.secret.SecretsKey;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.cluster.FeatureLevel;
-import io.waystation.spi.secret.KeyRing;
-import io.waystation.spi.secret.SecretsKey;
 import io.waystation.spi.text.Text;
 
 import org.jspecify.annotations.Nullable;

@@ -1,8 +1,8 @@
 package io.waystation.management.core.state;
 
+import io.waystation.internal.file.DurableFiles;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.Rejection;
-import io.waystation.spi.file.DurableFiles;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

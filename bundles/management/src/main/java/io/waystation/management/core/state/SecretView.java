@@ -2,7 +2,7 @@ package io.waystation.management.core.state;
 
 import io.waystation.controller.KeyValues;
 import io.waystation.controller.compat.DocumentParts;
-import io.waystation.spi.secret.SecretsKey;
+import io.waystation.internal.secret.SecretsKey;
 
 import java.util.Map;
 import java.util.Set;

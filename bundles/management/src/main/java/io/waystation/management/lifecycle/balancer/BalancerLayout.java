@@ -1,14 +1,14 @@
 package io.waystation.management.lifecycle.balancer;
 
+import io.waystation.internal.route.PublishedAddress;
+import io.waystation.internal.topology.NodeInfo;
+import io.waystation.internal.topology.Topology;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.cluster.plugin.NodePort;
 import io.waystation.management.lifecycle.balancer.BalancerPlan.Kind;
 import io.waystation.management.lifecycle.balancer.BalancerPlan.Listener;
 import io.waystation.spi.GroupName;
-import io.waystation.spi.route.PublishedAddress;
-import io.waystation.spi.topology.NodeInfo;
-import io.waystation.spi.topology.Topology;
 import io.waystation.wire.health.HealthCheck;
 import io.waystation.wire.net.Addresses;
 

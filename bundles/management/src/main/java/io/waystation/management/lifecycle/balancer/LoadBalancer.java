@@ -2,6 +2,10 @@ package io.waystation.management.lifecycle.balancer;
 
 import io.waystation.controller.ControllerState;
 import io.waystation.controller.admin.ControllerView;
+import io.waystation.internal.route.PublishedAddress;
+import io.waystation.internal.site.DisasterRecovery;
+import io.waystation.internal.site.SiteConfiguration;
+import io.waystation.internal.site.SiteConfigurations;
 import io.waystation.management.ActionContext;
 import io.waystation.management.Default;
 import io.waystation.management.Dynamic;
@@ -20,10 +24,6 @@ import io.waystation.management.core.state.Controller;
 import io.waystation.management.lifecycle.balancer.BalancerLayout.OtherSite;
 import io.waystation.management.lifecycle.balancer.BalancerPlan.Listener;
 import io.waystation.spi.GroupName;
-import io.waystation.spi.route.PublishedAddress;
-import io.waystation.spi.site.DisasterRecovery;
-import io.waystation.spi.site.SiteConfiguration;
-import io.waystation.spi.site.SiteConfigurations;
 import io.waystation.spi.text.Text;
 import io.waystation.wire.net.Addresses;
 

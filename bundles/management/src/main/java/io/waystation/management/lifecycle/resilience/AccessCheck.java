@@ -1,14 +1,14 @@
 package io.waystation.management.lifecycle.resilience;
 
+import io.waystation.internal.access.ClientAccess;
+import io.waystation.internal.tls.NodeTls;
+import io.waystation.internal.tls.TlsPolicy;
 import io.waystation.management.cluster.settings.NodeSettings;
 import io.waystation.management.cluster.settings.NodeSettingsReport;
 import io.waystation.management.lifecycle.resilience.Finding.Kind;
 import io.waystation.management.security.acl.AccessChoice;
 import io.waystation.management.security.certificate.CertificateMode;
 import io.waystation.management.security.certificate.StoredCertificates;
-import io.waystation.spi.access.ClientAccess;
-import io.waystation.spi.tls.NodeTls;
-import io.waystation.spi.tls.TlsPolicy;
 
 import java.util.ArrayList;
 import java.util.List;

@@ -1,11 +1,11 @@
 package io.waystation.management.lifecycle.resilience;
 
+import io.waystation.internal.route.FloatingAddress;
 import io.waystation.management.core.connect.GroupReader;
 import io.waystation.management.core.connect.Replica;
 import io.waystation.management.core.connect.ReplicaFacts;
 import io.waystation.management.core.connect.Topic;
 import io.waystation.management.lifecycle.resilience.Finding.Kind;
-import io.waystation.spi.route.FloatingAddress;
 import io.waystation.wire.body.QueueData;
 import io.waystation.wire.body.TopicConfig;
 

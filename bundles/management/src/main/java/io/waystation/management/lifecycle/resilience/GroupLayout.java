@@ -1,8 +1,8 @@
 package io.waystation.management.lifecycle.resilience;
 
+import io.waystation.internal.replication.ZonePolicy;
 import io.waystation.spi.replication.GroupOptions;
 import io.waystation.spi.replication.GroupOptions.BelowMinimum;
-import io.waystation.spi.replication.ZonePolicy;
 
 import java.util.List;
 import java.util.Map;

@@ -1,9 +1,9 @@
 package io.waystation.management.lifecycle.resilience;
 
+import io.waystation.internal.topology.ClusterTopology;
 import io.waystation.management.core.rpc.NodeCall;
 import io.waystation.management.core.rpc.NodeCalls;
 import io.waystation.management.core.state.Controller;
-import io.waystation.spi.topology.ClusterTopology;
 
 import org.osgi.framework.BundleContext;
 import org.osgi.service.component.annotations.Activate;

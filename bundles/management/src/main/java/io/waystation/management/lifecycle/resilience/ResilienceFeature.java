@@ -1,5 +1,6 @@
 package io.waystation.management.lifecycle.resilience;
 
+import io.waystation.internal.cluster.ClusterUpgrade;
 import io.waystation.management.core.connect.Cluster;
 import io.waystation.management.core.connect.GroupReader;
 import io.waystation.management.core.feature.LocalNode;
@@ -11,7 +12,6 @@ import io.waystation.management.core.operation.OperationsFeature;
 import io.waystation.management.core.rpc.NodeCalls;
 import io.waystation.management.monitoring.alert.NodeAlarms;
 import io.waystation.management.monitoring.probe.NodeProbes;
-import io.waystation.spi.cluster.ClusterUpgrade;
 
 import java.util.List;
 

@@ -1,10 +1,10 @@
 package io.waystation.management.lifecycle.resilience;
 
+import io.waystation.internal.site.SiteConfiguration;
 import io.waystation.management.lifecycle.resilience.Finding.Kind;
 import io.waystation.management.lifecycle.resilience.ResilienceReport.SiteLoss;
 import io.waystation.management.recovery.site.SiteOverview;
 import io.waystation.management.recovery.site.Sites;
-import io.waystation.spi.site.SiteConfiguration;
 
 import java.util.ArrayList;
 import java.util.List;

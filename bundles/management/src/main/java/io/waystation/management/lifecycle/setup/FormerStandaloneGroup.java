@@ -1,8 +1,8 @@
 package io.waystation.management.lifecycle.setup;
 
+import io.waystation.internal.file.DurableFiles;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.core.state.SecretFile;
-import io.waystation.spi.file.DurableFiles;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -4,12 +4,12 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 
 import io.waystation.controller.DocumentType;
 import io.waystation.controller.KeyValues;
+import io.waystation.internal.transport.NodeTransport;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.core.auth.ApiTokenStore;
 import io.waystation.management.core.state.KeyValueCache;
 import io.waystation.management.core.state.StoredDocument;
 import io.waystation.spi.cluster.ClusterId;
-import io.waystation.spi.transport.NodeTransport;
 
 import java.util.ArrayList;
 import java.util.List;

@@ -3,14 +3,14 @@ package io.waystation.management.lifecycle.setup;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.core.JsonProcessingException;
 
+import io.waystation.internal.topology.NodeInfo;
+import io.waystation.internal.topology.Topology;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.core.state.JsonMappers;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.settings.ValueType;
 import io.waystation.spi.text.Text;
-import io.waystation.spi.topology.NodeInfo;
-import io.waystation.spi.topology.Topology;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,5 +1,7 @@
 package io.waystation.management.lifecycle.setup;
 
+import io.waystation.internal.transport.ClusterSecret;
+import io.waystation.internal.transport.NodeTransport;
 import io.waystation.management.Action;
 import io.waystation.management.ActionContext;
 import io.waystation.management.Change;
@@ -13,8 +15,6 @@ import io.waystation.management.core.state.SecretFile;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.spi.text.Text;
-import io.waystation.spi.transport.ClusterSecret;
-import io.waystation.spi.transport.NodeTransport;
 
 import java.util.HexFormat;
 import java.util.List;

@@ -1,6 +1,8 @@
 package io.waystation.management.lifecycle.setup;
 
 import io.waystation.controller.ControllerState;
+import io.waystation.internal.topology.NodeInfo;
+import io.waystation.internal.transport.NodeTransport;
 import io.waystation.management.Action;
 import io.waystation.management.Change;
 import io.waystation.management.Endpoint;
@@ -14,8 +16,6 @@ import io.waystation.management.lifecycle.topology.TopologyPlan.Step;
 import io.waystation.spi.cluster.ClusterFeatures;
 import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.spi.text.Text;
-import io.waystation.spi.topology.NodeInfo;
-import io.waystation.spi.transport.NodeTransport;
 
 import java.util.ArrayList;
 import java.util.List;

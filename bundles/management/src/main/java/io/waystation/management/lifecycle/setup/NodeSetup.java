@@ -1,6 +1,8 @@
 package io.waystation.management.lifecycle.setup;
 
 import io.waystation.controller.admin.ControllerView;
+import io.waystation.internal.tls.NodeTls;
+import io.waystation.internal.tls.TlsPolicy;
 import io.waystation.management.Action;
 import io.waystation.management.ActionContext;
 import io.waystation.management.Change;
@@ -14,8 +16,6 @@ import io.waystation.management.core.state.LocalSettings;
 import io.waystation.management.core.state.SecretFile;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.text.Text;
-import io.waystation.spi.tls.NodeTls;
-import io.waystation.spi.tls.TlsPolicy;
 
 import java.nio.file.Path;
 import java.util.HashSet;

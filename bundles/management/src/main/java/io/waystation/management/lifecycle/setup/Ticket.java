@@ -4,11 +4,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 
+import io.waystation.internal.transport.ClusterSecret;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.core.rpc.TokenCipher;
 import io.waystation.management.core.state.JsonMappers;
 import io.waystation.management.core.state.SecretFile;
-import io.waystation.spi.transport.ClusterSecret;
 
 import org.jspecify.annotations.Nullable;
 

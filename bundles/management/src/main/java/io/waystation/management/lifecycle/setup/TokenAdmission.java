@@ -1,5 +1,6 @@
 package io.waystation.management.lifecycle.setup;
 
+import io.waystation.internal.transport.NodeTransport;
 import io.waystation.management.ManagementException;
 import io.waystation.management.core.metadata.NodeMetadata;
 import io.waystation.management.core.rpc.TokenCipher;
@@ -7,7 +8,6 @@ import io.waystation.management.core.state.JsonMappers;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.cluster.FeatureLevel;
-import io.waystation.spi.transport.NodeTransport;
 
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;

@@ -2,6 +2,8 @@ package io.waystation.management.lifecycle.topology;
 
 import io.waystation.controller.KeyValues;
 import io.waystation.controller.TopologyChange;
+import io.waystation.internal.topology.ClusterTopology;
+import io.waystation.internal.topology.Topology;
 import io.waystation.management.ManagementException;
 import io.waystation.management.core.operation.Execution;
 import io.waystation.management.core.operation.Job;
@@ -10,8 +12,6 @@ import io.waystation.management.core.operation.Status;
 import io.waystation.management.core.state.Controller;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.text.Text;
-import io.waystation.spi.topology.ClusterTopology;
-import io.waystation.spi.topology.Topology;
 
 import java.time.Duration;
 import java.util.Optional;

@@ -3,6 +3,7 @@ package io.waystation.management.lifecycle.topology;
 import io.waystation.controller.ControllerState;
 import io.waystation.controller.GroupRecord;
 import io.waystation.controller.TopologyChange;
+import io.waystation.internal.topology.NodeInfo;
 import io.waystation.management.Rejection;
 import io.waystation.management.core.connect.BrokerGroup;
 import io.waystation.management.lifecycle.topology.TopologyPlan.Kind;
@@ -10,7 +11,6 @@ import io.waystation.management.lifecycle.topology.TopologyPlan.Step;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.text.Text;
-import io.waystation.spi.topology.NodeInfo;
 
 import org.jspecify.annotations.Nullable;
 

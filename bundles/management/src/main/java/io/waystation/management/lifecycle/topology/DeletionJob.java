@@ -3,6 +3,8 @@ package io.waystation.management.lifecycle.topology;
 import io.waystation.client.WaystationException;
 import io.waystation.controller.KeyValues;
 import io.waystation.controller.TopologyChange;
+import io.waystation.internal.topology.ClusterTopology;
+import io.waystation.internal.topology.Topology;
 import io.waystation.management.Change;
 import io.waystation.management.ManagementException;
 import io.waystation.management.core.operation.Execution;
@@ -11,8 +13,6 @@ import io.waystation.management.core.operation.Operation;
 import io.waystation.management.core.operation.Status;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.text.Text;
-import io.waystation.spi.topology.ClusterTopology;
-import io.waystation.spi.topology.Topology;
 
 import java.time.Duration;
 import java.util.Optional;

@@ -4,6 +4,7 @@ import io.waystation.client.WaystationException;
 import io.waystation.controller.ControllerState;
 import io.waystation.controller.TopologyChange;
 import io.waystation.controller.TopologyRules;
+import io.waystation.internal.topology.Topology;
 import io.waystation.management.ClientErrors;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
@@ -17,7 +18,6 @@ import io.waystation.management.messaging.ReaderHandover;
 import io.waystation.management.messaging.Topics;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.text.Text;
-import io.waystation.spi.topology.Topology;
 import io.waystation.wire.message.Names;
 
 import java.util.ArrayList;

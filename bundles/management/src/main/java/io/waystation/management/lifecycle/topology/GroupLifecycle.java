@@ -1,6 +1,7 @@
 package io.waystation.management.lifecycle.topology;
 
 import io.waystation.controller.TopologyChange;
+import io.waystation.internal.topology.GroupDefinition;
 import io.waystation.management.Action;
 import io.waystation.management.ActionContext;
 import io.waystation.management.Change;
@@ -12,7 +13,6 @@ import io.waystation.management.core.operation.OperationRunner;
 import io.waystation.management.core.operation.OperationType;
 import io.waystation.management.messaging.Topics;
 import io.waystation.management.messaging.jms.JmsManagement;
-import io.waystation.spi.topology.GroupDefinition;
 
 import java.util.List;
 

@@ -1,11 +1,11 @@
 package io.waystation.management.lifecycle.topology;
 
+import io.waystation.internal.alarm.NodeAlarmSource;
+import io.waystation.internal.transport.NodeTransport;
 import io.waystation.launcherapi.HomeSettings;
 import io.waystation.management.core.rpc.NodeCall;
 import io.waystation.management.core.rpc.NodeCalls;
-import io.waystation.spi.alarm.NodeAlarmSource;
 import io.waystation.spi.alarm.ReplicaAlarm;
-import io.waystation.spi.transport.NodeTransport;
 
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;

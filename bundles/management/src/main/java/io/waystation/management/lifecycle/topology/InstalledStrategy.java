@@ -1,11 +1,11 @@
 package io.waystation.management.lifecycle.topology;
 
 import io.waystation.controller.ControllerState;
+import io.waystation.internal.topology.NodeInfo;
 import io.waystation.management.ManagementException;
 import io.waystation.management.cluster.plugin.StrategyOffer;
 import io.waystation.management.core.connect.Requests;
 import io.waystation.management.core.rpc.NodeCalls;
-import io.waystation.spi.topology.NodeInfo;
 
 import java.util.Comparator;
 import java.util.List;

@@ -3,6 +3,7 @@ package io.waystation.management.lifecycle.topology;
 import io.waystation.controller.ControllerState;
 import io.waystation.controller.GroupRecord;
 import io.waystation.controller.TopologyChange;
+import io.waystation.internal.topology.NodeInfo;
 import io.waystation.management.Action;
 import io.waystation.management.ActionContext;
 import io.waystation.management.Change;
@@ -18,7 +19,6 @@ import io.waystation.management.lifecycle.topology.TopologyPlan.Kind;
 import io.waystation.management.lifecycle.topology.TopologyPlan.Step;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.text.Text;
-import io.waystation.spi.topology.NodeInfo;
 
 import java.util.ArrayList;
 import java.util.List;

@@ -3,8 +3,8 @@ package io.waystation.management.lifecycle.topology;
 import io.waystation.controller.Configuration;
 import io.waystation.controller.ControllerState;
 import io.waystation.controller.GroupRecord;
+import io.waystation.internal.topology.NodeInfo;
 import io.waystation.spi.NodeId;
-import io.waystation.spi.topology.NodeInfo;
 
 import java.util.ArrayList;
 import java.util.Collection;

@@ -1,9 +1,9 @@
 package io.waystation.management.lifecycle.topology;
 
+import io.waystation.internal.site.SiteConfiguration;
 import io.waystation.management.recovery.site.SiteChanges;
 import io.waystation.management.recovery.site.SiteOverview;
 import io.waystation.management.recovery.site.Sites;
-import io.waystation.spi.site.SiteConfiguration;
 
 import java.util.Map;
 import java.util.Set;

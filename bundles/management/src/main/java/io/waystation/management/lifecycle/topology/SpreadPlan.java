@@ -3,6 +3,8 @@ package io.waystation.management.lifecycle.topology;
 import io.waystation.client.Admin;
 import io.waystation.controller.Configuration;
 import io.waystation.controller.ControllerState;
+import io.waystation.internal.route.FloatingAddress;
+import io.waystation.internal.route.PublishedAddress;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.Rejection;
@@ -12,8 +14,6 @@ import io.waystation.management.lifecycle.topology.TopologyPlan.Step;
 import io.waystation.management.messaging.jms.JmsManagement;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.replication.GroupOptions;
-import io.waystation.spi.route.FloatingAddress;
-import io.waystation.spi.route.PublishedAddress;
 import io.waystation.spi.text.Text;
 
 import java.util.ArrayList;

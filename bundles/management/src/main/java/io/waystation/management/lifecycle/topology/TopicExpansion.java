@@ -1,12 +1,12 @@
 package io.waystation.management.lifecycle.topology;
 
 import io.waystation.client.Admin;
+import io.waystation.internal.topology.GroupDefinition;
 import io.waystation.management.lifecycle.topology.TopologyPlan.Kind;
 import io.waystation.management.lifecycle.topology.TopologyPlan.Step;
 import io.waystation.management.messaging.Topics;
 import io.waystation.management.messaging.jms.JmsManagement;
 import io.waystation.spi.text.Text;
-import io.waystation.spi.topology.GroupDefinition;
 
 import java.util.ArrayList;
 import java.util.List;

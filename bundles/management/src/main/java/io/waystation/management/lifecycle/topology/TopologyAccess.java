@@ -3,6 +3,8 @@ package io.waystation.management.lifecycle.topology;
 import io.waystation.controller.ControllerState;
 import io.waystation.controller.TopologyChange;
 import io.waystation.controller.admin.ControllerView;
+import io.waystation.internal.topology.GroupDefinition;
+import io.waystation.internal.topology.NodeInfo;
 import io.waystation.management.ActionContext;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
@@ -20,8 +22,6 @@ import io.waystation.spi.NodeId;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.cluster.ClusterFeatures;
 import io.waystation.spi.text.Text;
-import io.waystation.spi.topology.GroupDefinition;
-import io.waystation.spi.topology.NodeInfo;
 
 import java.util.Collection;
 import java.util.List;

@@ -1,5 +1,6 @@
 package io.waystation.management.lifecycle.topology;
 
+import io.waystation.internal.topology.ClusterTopology;
 import io.waystation.management.cluster.plugin.InstalledStrategies;
 import io.waystation.management.core.feature.ManagementFeature;
 import io.waystation.management.core.feature.NodeServices;
@@ -9,7 +10,6 @@ import io.waystation.management.core.operation.OperationsFeature;
 import io.waystation.management.core.rpc.NodeCalls;
 import io.waystation.management.core.state.Controller;
 import io.waystation.management.core.state.LocalSettings;
-import io.waystation.spi.topology.ClusterTopology;
 
 import java.util.List;
 

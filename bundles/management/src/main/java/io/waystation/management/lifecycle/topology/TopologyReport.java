@@ -1,12 +1,12 @@
 package io.waystation.management.lifecycle.topology;
 
 import io.waystation.controller.ControllerState;
+import io.waystation.internal.topology.GroupDefinition;
+import io.waystation.internal.topology.NodeInfo;
+import io.waystation.internal.topology.Topology;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.replication.GroupOptions;
-import io.waystation.spi.topology.GroupDefinition;
-import io.waystation.spi.topology.NodeInfo;
-import io.waystation.spi.topology.Topology;
 
 import java.util.List;
 import java.util.Optional;

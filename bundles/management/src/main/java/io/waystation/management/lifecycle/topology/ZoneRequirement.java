@@ -1,7 +1,7 @@
 package io.waystation.management.lifecycle.topology;
 
 import io.waystation.controller.GroupRecord;
-import io.waystation.spi.route.ClientZones;
+import io.waystation.internal.route.ClientZones;
 import io.waystation.spi.text.Text;
 
 import java.util.Optional;

@@ -1,10 +1,10 @@
 package io.waystation.management.lifecycle.upgrade;
 
+import io.waystation.internal.access.ClientAccess;
+import io.waystation.internal.cluster.UpgradeChoice;
 import io.waystation.management.ManagementException;
 import io.waystation.management.cluster.settings.NodeSettings;
 import io.waystation.management.security.acl.AccessChoice;
-import io.waystation.spi.access.ClientAccess;
-import io.waystation.spi.cluster.UpgradeChoice;
 
 import java.util.List;
 

@@ -2,10 +2,10 @@ package io.waystation.management.lifecycle.upgrade;
 
 import io.waystation.controller.DocumentType;
 import io.waystation.controller.KeyValues;
+import io.waystation.internal.cluster.UpgradeChoice;
 import io.waystation.management.core.state.KeyValueCache;
 import io.waystation.management.core.state.Setting;
 import io.waystation.management.recovery.transfer.BackupPassphrase;
-import io.waystation.spi.cluster.UpgradeChoice;
 import io.waystation.spi.text.Text;
 
 import java.util.List;

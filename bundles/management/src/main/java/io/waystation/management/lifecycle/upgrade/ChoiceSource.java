@@ -1,6 +1,6 @@
 package io.waystation.management.lifecycle.upgrade;
 
-import io.waystation.spi.cluster.UpgradeChoice;
+import io.waystation.internal.cluster.UpgradeChoice;
 
 import java.util.List;
 

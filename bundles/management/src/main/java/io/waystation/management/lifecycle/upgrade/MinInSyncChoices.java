@@ -4,10 +4,10 @@ import io.waystation.controller.Configuration;
 import io.waystation.controller.GroupRecord;
 import io.waystation.controller.admin.ConfigurationDocument;
 import io.waystation.controller.admin.ControllerView;
+import io.waystation.internal.cluster.UpgradeChoice;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.core.state.Controller;
-import io.waystation.spi.cluster.UpgradeChoice;
 import io.waystation.spi.replication.GroupOptions;
 
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.waystation.management.lifecycle.upgrade;
 
+import io.waystation.internal.cluster.UpgradeChoice;
 import io.waystation.management.core.state.KeyValueCache;
 import io.waystation.management.core.state.Setting;
 import io.waystation.spi.cluster.FeatureLevel;
-import io.waystation.spi.cluster.UpgradeChoice;
 
 import java.util.List;
 import java.util.Map;

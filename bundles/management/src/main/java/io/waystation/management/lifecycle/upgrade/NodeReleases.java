@@ -1,5 +1,9 @@
 package io.waystation.management.lifecycle.upgrade;
 
+import io.waystation.internal.route.BrokerRoute;
+import io.waystation.internal.route.RouteRegistry;
+import io.waystation.internal.topology.ClusterTopology;
+import io.waystation.internal.topology.NodeInfo;
 import io.waystation.management.ManagementException;
 import io.waystation.management.cluster.RestartCoordinator;
 import io.waystation.management.cluster.plugin.ClusterPorts;
@@ -14,10 +18,6 @@ import io.waystation.management.lifecycle.resilience.LayoutReader;
 import io.waystation.management.lifecycle.upgrade.NodeRelease.Progress;
 import io.waystation.management.lifecycle.upgrade.RollingPlan.Selection;
 import io.waystation.spi.GroupName;
-import io.waystation.spi.route.BrokerRoute;
-import io.waystation.spi.route.RouteRegistry;
-import io.waystation.spi.topology.ClusterTopology;
-import io.waystation.spi.topology.NodeInfo;
 
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.Constants;

@@ -2,7 +2,7 @@ package io.waystation.management.lifecycle.upgrade;
 
 import static io.waystation.management.core.state.JsonMappers.LENIENT;
 
-import io.waystation.spi.file.DurableFiles;
+import io.waystation.internal.file.DurableFiles;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

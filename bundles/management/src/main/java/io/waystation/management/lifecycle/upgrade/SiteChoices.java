@@ -1,7 +1,7 @@
 package io.waystation.management.lifecycle.upgrade;
 
+import io.waystation.internal.cluster.UpgradeChoice;
 import io.waystation.management.recovery.site.LocalSite;
-import io.waystation.spi.cluster.UpgradeChoice;
 
 import java.util.List;
 

@@ -1,7 +1,7 @@
 package io.waystation.management.lifecycle.upgrade;
 
-import io.waystation.spi.cluster.UpgradeChoice;
-import io.waystation.spi.cluster.UpgradeStatus;
+import io.waystation.internal.cluster.UpgradeChoice;
+import io.waystation.internal.cluster.UpgradeStatus;
 import io.waystation.spi.text.Text;
 
 import java.util.List;

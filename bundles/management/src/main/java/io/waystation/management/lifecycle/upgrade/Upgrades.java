@@ -1,5 +1,8 @@
 package io.waystation.management.lifecycle.upgrade;
 
+import io.waystation.internal.cluster.ClusterUpgrade;
+import io.waystation.internal.cluster.UpgradeChoice;
+import io.waystation.internal.cluster.UpgradeStatus;
 import io.waystation.management.Action;
 import io.waystation.management.ActionContext;
 import io.waystation.management.Change;
@@ -15,10 +18,7 @@ import io.waystation.spi.Check;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
-import io.waystation.spi.cluster.ClusterUpgrade;
 import io.waystation.spi.cluster.FeatureLevel;
-import io.waystation.spi.cluster.UpgradeChoice;
-import io.waystation.spi.cluster.UpgradeStatus;
 import io.waystation.spi.text.Text;
 
 import java.util.LinkedHashMap;

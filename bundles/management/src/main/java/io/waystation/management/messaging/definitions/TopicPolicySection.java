@@ -1,10 +1,10 @@
 package io.waystation.management.messaging.definitions;
 
+import io.waystation.internal.settings.data.TopicPolicy;
 import io.waystation.management.messaging.retention.PolicyEdits;
 import io.waystation.management.messaging.retention.PolicyStatus;
 import io.waystation.management.messaging.retention.RetentionEffect;
 import io.waystation.management.messaging.retention.TopicRetentionActions;
-import io.waystation.spi.settings.data.TopicPolicy;
 import io.waystation.spi.text.Text;
 
 import java.util.Comparator;

@@ -1,9 +1,9 @@
 package io.waystation.management.messaging.jms;
 
-import io.waystation.spi.access.AccessRules;
-import io.waystation.spi.access.ClientRights;
-import io.waystation.spi.access.Permission;
-import io.waystation.spi.access.Permissions;
+import io.waystation.internal.access.AccessRules;
+import io.waystation.internal.access.ClientRights;
+import io.waystation.internal.access.Permission;
+import io.waystation.internal.access.Permissions;
 
 import java.util.List;
 import java.util.function.Function;

@@ -1,6 +1,6 @@
 package io.waystation.management.messaging.jms;
 
-import io.waystation.spi.access.AccessRules;
+import io.waystation.internal.access.AccessRules;
 
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;

@@ -1,5 +1,7 @@
 package io.waystation.management.messaging.onboarding;
 
+import io.waystation.internal.tls.TlsPolicy;
+import io.waystation.internal.tls.TlsStatus;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.cluster.plugin.Plugins;
 import io.waystation.management.cluster.settings.ExternalNameServers;
@@ -8,8 +10,6 @@ import io.waystation.management.core.state.KeyValueCache;
 import io.waystation.management.security.certificate.CertificateMode;
 import io.waystation.management.security.certificate.StoredCertificates;
 import io.waystation.management.security.tls.TlsActions;
-import io.waystation.spi.tls.TlsPolicy;
-import io.waystation.spi.tls.TlsStatus;
 
 import java.util.Map;
 

@@ -1,5 +1,8 @@
 package io.waystation.management.messaging.quarantine;
 
+import io.waystation.internal.replication.GroupQuarantines;
+import io.waystation.internal.replication.KeptMessage;
+import io.waystation.internal.topology.ClusterTopology;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.core.connect.Cluster;
@@ -8,10 +11,7 @@ import io.waystation.management.core.rpc.NodeCalls;
 import io.waystation.management.core.state.LocalBroker;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.WaystationException;
-import io.waystation.spi.replication.GroupQuarantines;
-import io.waystation.spi.replication.KeptMessage;
 import io.waystation.spi.text.Text;
-import io.waystation.spi.topology.ClusterTopology;
 
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,12 +1,12 @@
 package io.waystation.management.messaging.quarantine;
 
+import io.waystation.internal.topology.ClusterTopology;
 import io.waystation.management.core.connect.Cluster;
 import io.waystation.management.core.feature.LocalNode;
 import io.waystation.management.core.feature.ManagementFeature;
 import io.waystation.management.core.feature.NodeServices;
 import io.waystation.management.core.rpc.NodeCalls;
 import io.waystation.management.core.state.LocalBroker;
-import io.waystation.spi.topology.ClusterTopology;
 
 import java.util.List;
 

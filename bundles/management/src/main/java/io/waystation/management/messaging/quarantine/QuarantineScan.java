@@ -1,6 +1,6 @@
 package io.waystation.management.messaging.quarantine;
 
-import io.waystation.spi.replication.KeptMessage;
+import io.waystation.internal.replication.KeptMessage;
 
 import java.util.function.Predicate;
 

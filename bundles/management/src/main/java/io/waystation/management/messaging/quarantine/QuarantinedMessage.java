@@ -2,8 +2,8 @@ package io.waystation.management.messaging.quarantine;
 
 import io.waystation.client.ReceivedMessage;
 import io.waystation.client.WaystationException;
+import io.waystation.internal.replication.KeptMessage;
 import io.waystation.management.messaging.BodyText;
-import io.waystation.spi.replication.KeptMessage;
 import io.waystation.wire.message.StoredMessage;
 
 import java.nio.ByteBuffer;

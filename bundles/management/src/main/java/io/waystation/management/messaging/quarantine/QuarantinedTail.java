@@ -1,6 +1,6 @@
 package io.waystation.management.messaging.quarantine;
 
-import io.waystation.spi.replication.KeptTail;
+import io.waystation.internal.replication.KeptTail;
 import io.waystation.spi.text.Text;
 
 import java.time.Instant;

@@ -2,6 +2,7 @@ package io.waystation.management.messaging.quarantine;
 
 import io.waystation.client.LossConsent;
 import io.waystation.client.UnreadMessages;
+import io.waystation.internal.replication.KeptTail;
 import io.waystation.management.Action;
 import io.waystation.management.ActionContext;
 import io.waystation.management.Change;
@@ -14,7 +15,6 @@ import io.waystation.management.core.feature.LocalNode;
 import io.waystation.management.core.rpc.NodeCall;
 import io.waystation.management.core.rpc.NodeCalls;
 import io.waystation.management.messaging.quarantine.QuarantineAgent.Page;
-import io.waystation.spi.replication.KeptTail;
 import io.waystation.spi.text.Text;
 
 import java.util.ArrayList;

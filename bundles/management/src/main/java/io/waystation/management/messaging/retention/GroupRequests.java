@@ -2,6 +2,7 @@ package io.waystation.management.messaging.retention;
 
 import io.waystation.client.GroupTopics;
 import io.waystation.client.WaystationException;
+import io.waystation.internal.settings.data.DataSetting;
 import io.waystation.management.ClientErrors;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
@@ -11,7 +12,6 @@ import io.waystation.management.core.connect.Cluster;
 import io.waystation.management.core.connect.GroupReader;
 import io.waystation.management.core.connect.Omissions;
 import io.waystation.spi.replication.GroupOptions;
-import io.waystation.spi.settings.data.DataSetting;
 
 import java.util.ArrayList;
 import java.util.List;

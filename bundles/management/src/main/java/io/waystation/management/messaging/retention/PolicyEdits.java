@@ -1,8 +1,8 @@
 package io.waystation.management.messaging.retention;
 
+import io.waystation.internal.settings.data.DataSetting;
+import io.waystation.internal.settings.data.TopicPolicy;
 import io.waystation.management.core.state.EnteredAge;
-import io.waystation.spi.settings.data.DataSetting;
-import io.waystation.spi.settings.data.TopicPolicy;
 import io.waystation.spi.text.InvalidValueException;
 import io.waystation.spi.text.Text;
 

@@ -1,12 +1,12 @@
 package io.waystation.management.messaging.retention;
 
+import io.waystation.internal.status.StorageStatus;
 import io.waystation.management.Default;
 import io.waystation.management.Endpoint;
 import io.waystation.management.cluster.BrokerGroups;
 import io.waystation.management.core.connect.Cluster;
 import io.waystation.management.monitoring.storage.StorageReader;
 import io.waystation.management.monitoring.storage.StorageReport;
-import io.waystation.spi.status.StorageStatus;
 
 /** Shows an operator the use of the cluster's storage. Thread-safe. */
 public final class StorageUsage {

@@ -1,5 +1,7 @@
 package io.waystation.management.messaging.retention;
 
+import io.waystation.internal.settings.data.DataSetting;
+import io.waystation.internal.settings.data.TopicPolicy;
 import io.waystation.management.Action;
 import io.waystation.management.ActionContext;
 import io.waystation.management.Change;
@@ -15,8 +17,6 @@ import io.waystation.management.core.connect.GroupReader;
 import io.waystation.management.messaging.ConsumerGroups;
 import io.waystation.spi.cluster.ClusterFeatures;
 import io.waystation.spi.cluster.FeatureLevel;
-import io.waystation.spi.settings.data.DataSetting;
-import io.waystation.spi.settings.data.TopicPolicy;
 
 import java.util.Comparator;
 import java.util.HashMap;

@@ -1,6 +1,9 @@
 package io.waystation.management.monitoring.alert;
 
 import io.waystation.controller.KeyValues;
+import io.waystation.internal.site.SiteConfigurations;
+import io.waystation.internal.tls.NodeTls;
+import io.waystation.internal.transport.NodeTransport;
 import io.waystation.management.core.feature.Duty;
 import io.waystation.management.core.feature.LocalNode;
 import io.waystation.management.core.feature.ManagementFeature;
@@ -8,9 +11,6 @@ import io.waystation.management.core.feature.NodeServices;
 import io.waystation.management.core.rpc.NodeCalls;
 import io.waystation.management.core.state.KeyValueCache;
 import io.waystation.spi.cluster.ClusterFeatures;
-import io.waystation.spi.site.SiteConfigurations;
-import io.waystation.spi.tls.NodeTls;
-import io.waystation.spi.transport.NodeTransport;
 
 import java.time.InstantSource;
 import java.util.List;

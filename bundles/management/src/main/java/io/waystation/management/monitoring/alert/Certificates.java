@@ -1,10 +1,10 @@
 package io.waystation.management.monitoring.alert;
 
 import io.waystation.controller.KeyValues;
+import io.waystation.internal.tls.CertificateInfo;
+import io.waystation.internal.tls.TlsStatus;
 import io.waystation.management.core.state.KeyValueCache;
 import io.waystation.management.monitoring.alert.Alarm.Cause;
-import io.waystation.spi.tls.CertificateInfo;
-import io.waystation.spi.tls.TlsStatus;
 
 import java.security.cert.X509Certificate;
 import java.util.HashMap;

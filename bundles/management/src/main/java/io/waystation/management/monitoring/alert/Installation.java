@@ -1,12 +1,12 @@
 package io.waystation.management.monitoring.alert;
 
 import io.waystation.controller.KeyValues;
+import io.waystation.internal.site.SiteConfigurations;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.core.feature.LocalNode;
 import io.waystation.management.core.state.KeyValueCache;
 import io.waystation.management.core.state.Setting;
 import io.waystation.management.monitoring.notification.Origin;
-import io.waystation.spi.site.SiteConfigurations;
 
 import java.util.regex.Pattern;
 

@@ -5,6 +5,7 @@ import io.waystation.client.UnknownGroups;
 import io.waystation.client.Waystation;
 import io.waystation.client.WaystationException;
 import io.waystation.controller.KeyValues;
+import io.waystation.internal.access.RateLimit;
 import io.waystation.management.ManagementException;
 import io.waystation.management.core.connect.Cluster;
 import io.waystation.management.core.connect.Requests;
@@ -12,7 +13,6 @@ import io.waystation.management.monitoring.alert.Alarm.Cause;
 import io.waystation.management.monitoring.metrics.ConsumerHealth;
 import io.waystation.management.security.quota.Quota;
 import io.waystation.management.security.quota.StoredQuotas;
-import io.waystation.spi.access.RateLimit;
 import io.waystation.wire.body.ConsumeOffset;
 import io.waystation.wire.body.MessageQueue;
 

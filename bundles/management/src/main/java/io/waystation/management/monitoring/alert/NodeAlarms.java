@@ -1,9 +1,9 @@
 package io.waystation.management.monitoring.alert;
 
+import io.waystation.internal.alarm.NodeAlarmSource;
 import io.waystation.management.core.rpc.LastResponses;
 import io.waystation.management.core.rpc.NodeCall;
 import io.waystation.management.core.rpc.NodeCalls;
-import io.waystation.spi.alarm.NodeAlarmSource;
 import io.waystation.spi.alarm.ReplicaAlarm;
 
 import org.osgi.service.component.annotations.Activate;

@@ -1,12 +1,12 @@
 package io.waystation.management.monitoring.alert;
 
+import io.waystation.internal.alarm.NodeAlarmSource;
 import io.waystation.management.ManagementException;
 import io.waystation.management.Resource;
 import io.waystation.management.monitoring.notification.Notification;
 import io.waystation.management.monitoring.notification.Origin;
 import io.waystation.management.monitoring.notification.Outbox;
 import io.waystation.management.monitoring.notification.OutboxCopies;
-import io.waystation.spi.alarm.NodeAlarmSource;
 import io.waystation.spi.alarm.ReplicaAlarm;
 
 import org.jspecify.annotations.Nullable;

@@ -1,14 +1,14 @@
 package io.waystation.management.monitoring.alert;
 
 import io.waystation.controller.KeyValues;
+import io.waystation.internal.alarm.NodeAlarmSource;
+import io.waystation.internal.transport.NodeTransport;
 import io.waystation.management.core.auth.LimitedRole;
 import io.waystation.management.core.rpc.NodeCalls;
 import io.waystation.management.core.state.KeyValueCache;
 import io.waystation.management.monitoring.notification.OutboxCopies;
 import io.waystation.spi.NodeId;
-import io.waystation.spi.alarm.NodeAlarmSource;
 import io.waystation.spi.alarm.ReplicaAlarm;
-import io.waystation.spi.transport.NodeTransport;
 
 import java.nio.file.Path;
 import java.util.List;

@@ -1,11 +1,11 @@
 package io.waystation.management.monitoring.metrics;
 
 import io.waystation.controller.schema.Schema;
+import io.waystation.internal.alarm.NodeAlarmSource;
+import io.waystation.internal.file.DurableFiles;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.core.state.H2Database;
-import io.waystation.spi.alarm.NodeAlarmSource;
-import io.waystation.spi.file.DurableFiles;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -1,9 +1,9 @@
 package io.waystation.management.monitoring.metrics;
 
+import io.waystation.internal.status.ReplicaStatistics;
 import io.waystation.management.core.connect.GroupReader;
 import io.waystation.management.core.connect.Replica;
 import io.waystation.management.core.connect.ReplicaFacts;
-import io.waystation.spi.status.ReplicaStatistics;
 
 import java.util.HashMap;
 import java.util.HashSet;

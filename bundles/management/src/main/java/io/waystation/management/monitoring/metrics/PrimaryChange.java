@@ -1,6 +1,6 @@
 package io.waystation.management.monitoring.metrics;
 
-import io.waystation.spi.site.DisasterRecovery.LinkState;
+import io.waystation.internal.site.DisasterRecovery.LinkState;
 
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -1,11 +1,11 @@
 package io.waystation.management.monitoring.notification;
 
+import io.waystation.internal.file.DurableFiles;
 import io.waystation.management.ManagementException;
 import io.waystation.management.core.rpc.NodeCall;
 import io.waystation.management.core.rpc.NodeCalls;
 import io.waystation.management.core.state.JsonMappers;
 import io.waystation.management.core.state.SecretFile;
-import io.waystation.spi.file.DurableFiles;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

@@ -1,13 +1,13 @@
 package io.waystation.management.monitoring.notification;
 
+import io.waystation.internal.tls.TlsContexts;
+import io.waystation.internal.tls.TlsFiles;
 import io.waystation.management.core.outbound.ClientTls;
 import io.waystation.management.core.state.Sha256;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.settings.SettingText;
 import io.waystation.spi.text.InvalidValueException;
 import io.waystation.spi.text.Text;
-import io.waystation.spi.tls.TlsContexts;
-import io.waystation.spi.tls.TlsFiles;
 
 import java.nio.file.Path;
 import java.security.cert.CertificateException;

@@ -1,5 +1,12 @@
 package io.waystation.management.monitoring.probe;
 
+import io.waystation.internal.alarm.NodeAlarmSource;
+import io.waystation.internal.env.BackgroundExecutor;
+import io.waystation.internal.health.ClientPortHealth;
+import io.waystation.internal.health.LocalReplicas;
+import io.waystation.internal.topology.ClusterTopology;
+import io.waystation.internal.topology.Topology;
+import io.waystation.internal.transport.NodeTransport;
 import io.waystation.management.ManagementException;
 import io.waystation.management.core.connect.StatusRelay;
 import io.waystation.management.core.rpc.NodeCall;
@@ -7,15 +14,8 @@ import io.waystation.management.core.rpc.NodeCalls;
 import io.waystation.management.security.acl.NodeAccess;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
-import io.waystation.spi.alarm.NodeAlarmSource;
 import io.waystation.spi.alarm.ReplicaAlarm;
 import io.waystation.spi.cluster.FeatureLevel;
-import io.waystation.spi.env.BackgroundExecutor;
-import io.waystation.spi.health.ClientPortHealth;
-import io.waystation.spi.health.LocalReplicas;
-import io.waystation.spi.topology.ClusterTopology;
-import io.waystation.spi.topology.Topology;
-import io.waystation.spi.transport.NodeTransport;
 
 import org.jspecify.annotations.Nullable;
 import org.osgi.service.component.annotations.Activate;

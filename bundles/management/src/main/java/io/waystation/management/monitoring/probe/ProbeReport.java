@@ -1,6 +1,6 @@
 package io.waystation.management.monitoring.probe;
 
-import io.waystation.spi.health.LocalReplicas;
+import io.waystation.internal.health.LocalReplicas;
 
 import java.util.List;
 

@@ -1,6 +1,6 @@
 package io.waystation.management.monitoring.probe;
 
-import io.waystation.spi.health.LocalReplicas.Endpoint;
+import io.waystation.internal.health.LocalReplicas.Endpoint;
 
 import java.util.Comparator;
 import java.util.List;

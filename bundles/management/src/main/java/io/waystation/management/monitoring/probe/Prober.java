@@ -1,9 +1,9 @@
 package io.waystation.management.monitoring.probe;
 
+import io.waystation.internal.health.LocalReplicas;
+import io.waystation.internal.tls.NodeTls;
+import io.waystation.internal.transport.NodeTransport;
 import io.waystation.management.security.acl.NodeAccess;
-import io.waystation.spi.health.LocalReplicas;
-import io.waystation.spi.tls.NodeTls;
-import io.waystation.spi.transport.NodeTransport;
 import io.waystation.wire.net.IoThreads;
 import io.waystation.wire.net.RemotingClient;
 import io.waystation.wire.net.RemotingOptions;

@@ -1,5 +1,7 @@
 package io.waystation.management.monitoring.prometheus;
 
+import io.waystation.internal.site.DisasterRecovery;
+import io.waystation.internal.status.ReplicaStatistics;
 import io.waystation.management.core.connect.BrokerGroup;
 import io.waystation.management.core.connect.Replica;
 import io.waystation.management.core.connect.ReplicaFacts;
@@ -12,8 +14,6 @@ import io.waystation.management.monitoring.probe.Observation;
 import io.waystation.management.monitoring.probe.ProbeResult;
 import io.waystation.management.monitoring.storage.StorageReader;
 import io.waystation.management.monitoring.storage.StorageReport;
-import io.waystation.spi.site.DisasterRecovery;
-import io.waystation.spi.status.ReplicaStatistics;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,7 +1,7 @@
 package io.waystation.management.monitoring.prometheus;
 
 import io.prometheus.metrics.model.snapshots.Labels;
-import io.waystation.spi.status.RateLimitCounts;
+import io.waystation.internal.status.RateLimitCounts;
 
 import java.util.Map;
 

@@ -1,13 +1,13 @@
 package io.waystation.management.monitoring.storage;
 
 import io.waystation.client.WaystationException;
+import io.waystation.internal.status.StorageStatus;
 import io.waystation.management.core.connect.BrokerGroup;
 import io.waystation.management.core.connect.Cluster;
 import io.waystation.management.core.connect.Replica;
 import io.waystation.management.core.connect.Requests;
 import io.waystation.management.monitoring.storage.StorageReport.Disk;
 import io.waystation.management.monitoring.storage.StorageReport.Usage;
-import io.waystation.spi.status.StorageStatus;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

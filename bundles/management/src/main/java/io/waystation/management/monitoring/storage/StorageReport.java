@@ -1,7 +1,7 @@
 package io.waystation.management.monitoring.storage;
 
-import io.waystation.spi.status.Holding;
-import io.waystation.spi.status.StorageStatus;
+import io.waystation.internal.status.Holding;
+import io.waystation.internal.status.StorageStatus;
 
 import org.jspecify.annotations.Nullable;
 

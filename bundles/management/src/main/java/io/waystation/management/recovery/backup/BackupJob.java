@@ -1,17 +1,17 @@
 package io.waystation.management.recovery.backup;
 
+import io.waystation.internal.store.BackupArchive;
+import io.waystation.internal.store.BackupAttachments;
+import io.waystation.internal.store.BackupProgress;
+import io.waystation.internal.store.BackupSets;
+import io.waystation.internal.store.BackupSummary;
+import io.waystation.internal.store.GroupBackups;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.recovery.transfer.Attachments;
 import io.waystation.management.recovery.transfer.SettingsBackup;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.WaystationException;
-import io.waystation.spi.store.BackupArchive;
-import io.waystation.spi.store.BackupAttachments;
-import io.waystation.spi.store.BackupProgress;
-import io.waystation.spi.store.BackupSets;
-import io.waystation.spi.store.BackupSummary;
-import io.waystation.spi.store.GroupBackups;
 import io.waystation.spi.text.Text;
 
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,6 @@
 package io.waystation.management.recovery.backup;
 
-import io.waystation.spi.alarm.NodeAlarmSource;
+import io.waystation.internal.alarm.NodeAlarmSource;
 import io.waystation.spi.alarm.ReplicaAlarm;
 
 import org.jspecify.annotations.Nullable;

@@ -1,9 +1,9 @@
 package io.waystation.management.recovery.backup;
 
+import io.waystation.internal.store.BackupSummary;
 import io.waystation.management.core.operation.Operation;
 import io.waystation.management.core.operation.OperationType;
 import io.waystation.management.core.operation.Status;
-import io.waystation.spi.store.BackupSummary;
 import io.waystation.spi.text.Text;
 
 import java.util.Objects;

@@ -1,5 +1,11 @@
 package io.waystation.management.recovery.backup;
 
+import io.waystation.internal.alarm.NodeAlarmSource;
+import io.waystation.internal.store.BackupArchive;
+import io.waystation.internal.store.BackupProgress;
+import io.waystation.internal.store.BackupSets;
+import io.waystation.internal.store.BackupSummary;
+import io.waystation.internal.store.GroupBackups;
 import io.waystation.management.Change;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
@@ -14,12 +20,6 @@ import io.waystation.management.recovery.transfer.SettingsBackup;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
-import io.waystation.spi.alarm.NodeAlarmSource;
-import io.waystation.spi.store.BackupArchive;
-import io.waystation.spi.store.BackupProgress;
-import io.waystation.spi.store.BackupSets;
-import io.waystation.spi.store.BackupSummary;
-import io.waystation.spi.store.GroupBackups;
 import io.waystation.spi.text.Text;
 
 import org.jspecify.annotations.Nullable;

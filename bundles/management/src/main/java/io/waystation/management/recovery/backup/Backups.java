@@ -1,5 +1,6 @@
 package io.waystation.management.recovery.backup;
 
+import io.waystation.internal.store.StoredBackup;
 import io.waystation.management.Action;
 import io.waystation.management.ActionContext;
 import io.waystation.management.Change;
@@ -14,7 +15,6 @@ import io.waystation.management.core.feature.LocalNode;
 import io.waystation.management.core.state.SecretFile;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.settings.SettingText;
-import io.waystation.spi.store.StoredBackup;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,5 +1,8 @@
 package io.waystation.management.recovery.backup;
 
+import io.waystation.internal.store.BackupArchive;
+import io.waystation.internal.store.BackupProgress;
+import io.waystation.internal.store.StoredBackup;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.core.outbound.Outbound;
@@ -10,9 +13,6 @@ import io.waystation.management.recovery.backup.repository.BackupHolds;
 import io.waystation.management.recovery.backup.repository.BackupTarget;
 import io.waystation.management.recovery.backup.repository.DirectoryTrees;
 import io.waystation.spi.WaystationException;
-import io.waystation.spi.store.BackupArchive;
-import io.waystation.spi.store.BackupProgress;
-import io.waystation.spi.store.StoredBackup;
 import io.waystation.spi.text.Text;
 
 import java.nio.file.Files;

@@ -2,7 +2,7 @@ package io.waystation.management.recovery.backup;
 
 import static io.waystation.management.core.state.JsonMappers.LENIENT;
 
-import io.waystation.spi.file.DurableFiles;
+import io.waystation.internal.file.DurableFiles;
 import io.waystation.spi.text.Text;
 
 import org.slf4j.Logger;

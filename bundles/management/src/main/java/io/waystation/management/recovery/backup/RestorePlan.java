@@ -1,6 +1,6 @@
 package io.waystation.management.recovery.backup;
 
-import io.waystation.spi.store.StoredBackup;
+import io.waystation.internal.store.StoredBackup;
 
 import java.util.Map;
 

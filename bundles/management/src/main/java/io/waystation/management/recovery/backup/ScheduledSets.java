@@ -1,8 +1,8 @@
 package io.waystation.management.recovery.backup;
 
+import io.waystation.internal.file.DurableFiles;
 import io.waystation.management.recovery.backup.repository.BackupHolds;
 import io.waystation.management.recovery.backup.repository.DirectoryTrees;
-import io.waystation.spi.file.DurableFiles;
 
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,7 +1,7 @@
 package io.waystation.management.recovery.restore;
 
+import io.waystation.internal.store.BackupSettings;
 import io.waystation.management.cluster.settings.GroupDefaults;
-import io.waystation.spi.store.BackupSettings;
 import io.waystation.spi.text.Text;
 
 import java.nio.file.Files;

@@ -6,6 +6,8 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 
 import io.waystation.client.WaystationException;
 import io.waystation.controller.KeyValues;
+import io.waystation.internal.env.BackgroundExecutor;
+import io.waystation.internal.store.BackupSettings;
 import io.waystation.management.Change;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
@@ -19,8 +21,6 @@ import io.waystation.management.recovery.restore.RestoreStatus.NodeProgress;
 import io.waystation.management.recovery.restore.RestoreStatus.Phase;
 import io.waystation.management.recovery.restore.RestoreStatus.Stage;
 import io.waystation.spi.cluster.ClusterId;
-import io.waystation.spi.env.BackgroundExecutor;
-import io.waystation.spi.store.BackupSettings;
 import io.waystation.spi.text.Text;
 
 import org.slf4j.Logger;

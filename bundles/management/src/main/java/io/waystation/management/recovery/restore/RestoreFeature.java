@@ -1,5 +1,12 @@
 package io.waystation.management.recovery.restore;
 
+import io.waystation.internal.site.SiteConfigurations;
+import io.waystation.internal.store.BackupArchive;
+import io.waystation.internal.store.BackupRestores;
+import io.waystation.internal.store.BackupTopics;
+import io.waystation.internal.topology.ClusterTopology;
+import io.waystation.internal.topology.ControllerSeeds;
+import io.waystation.internal.transport.NodeTransport;
 import io.waystation.management.cluster.RestartCoordinator;
 import io.waystation.management.cluster.plugin.InstalledStrategies;
 import io.waystation.management.core.auth.ActionGuard;
@@ -16,13 +23,6 @@ import io.waystation.management.core.state.LocalSettings;
 import io.waystation.management.recovery.backup.ScratchSpace;
 import io.waystation.management.recovery.backup.cluster.ClusterBackupService;
 import io.waystation.management.recovery.transfer.Attachments;
-import io.waystation.spi.site.SiteConfigurations;
-import io.waystation.spi.store.BackupArchive;
-import io.waystation.spi.store.BackupRestores;
-import io.waystation.spi.store.BackupTopics;
-import io.waystation.spi.topology.ClusterTopology;
-import io.waystation.spi.topology.ControllerSeeds;
-import io.waystation.spi.transport.NodeTransport;
 
 import java.util.List;
 

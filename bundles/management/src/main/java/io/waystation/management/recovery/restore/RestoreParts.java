@@ -1,5 +1,13 @@
 package io.waystation.management.recovery.restore;
 
+import io.waystation.internal.site.SiteConfiguration;
+import io.waystation.internal.site.SiteConfigurations;
+import io.waystation.internal.store.BackupArchive;
+import io.waystation.internal.store.BackupRestores;
+import io.waystation.internal.store.BackupTopics;
+import io.waystation.internal.topology.ClusterTopology;
+import io.waystation.internal.topology.ControllerSeeds;
+import io.waystation.internal.transport.NodeTransport;
 import io.waystation.management.Dynamic;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.cluster.RestartCoordinator;
@@ -15,14 +23,6 @@ import io.waystation.management.recovery.backup.repository.BackupCatalog;
 import io.waystation.management.recovery.backup.repository.BackupTarget;
 import io.waystation.management.recovery.transfer.Attachments;
 import io.waystation.spi.NodeId;
-import io.waystation.spi.site.SiteConfiguration;
-import io.waystation.spi.site.SiteConfigurations;
-import io.waystation.spi.store.BackupArchive;
-import io.waystation.spi.store.BackupRestores;
-import io.waystation.spi.store.BackupTopics;
-import io.waystation.spi.topology.ClusterTopology;
-import io.waystation.spi.topology.ControllerSeeds;
-import io.waystation.spi.transport.NodeTransport;
 
 import org.jspecify.annotations.Nullable;
 

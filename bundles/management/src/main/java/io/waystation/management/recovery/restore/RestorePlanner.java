@@ -1,6 +1,11 @@
 package io.waystation.management.recovery.restore;
 
 import io.waystation.controller.admin.ControllerView;
+import io.waystation.internal.store.BackupSettings;
+import io.waystation.internal.store.StagedRestore;
+import io.waystation.internal.topology.GroupDefinition;
+import io.waystation.internal.topology.NodeInfo;
+import io.waystation.internal.topology.Topology;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.Rejection;
@@ -19,12 +24,7 @@ import io.waystation.spi.GroupName;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.cluster.ClusterFeatures;
 import io.waystation.spi.cluster.FeatureLevel;
-import io.waystation.spi.store.BackupSettings;
-import io.waystation.spi.store.StagedRestore;
 import io.waystation.spi.text.Text;
-import io.waystation.spi.topology.GroupDefinition;
-import io.waystation.spi.topology.NodeInfo;
-import io.waystation.spi.topology.Topology;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,8 +1,8 @@
 package io.waystation.management.recovery.restore;
 
+import io.waystation.internal.topology.NodeInfo;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
-import io.waystation.spi.topology.NodeInfo;
 
 import java.util.ArrayList;
 import java.util.Collection;

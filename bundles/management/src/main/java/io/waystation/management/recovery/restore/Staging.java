@@ -2,6 +2,12 @@ package io.waystation.management.recovery.restore;
 
 import static io.waystation.management.core.state.JsonMappers.LENIENT;
 
+import io.waystation.internal.file.DurableFiles;
+import io.waystation.internal.store.BackupAttachments;
+import io.waystation.internal.store.BackupProgress;
+import io.waystation.internal.store.BackupRestores;
+import io.waystation.internal.store.BackupSettings;
+import io.waystation.internal.store.StagedRestore;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.core.state.SecretFile;
@@ -11,12 +17,6 @@ import io.waystation.management.recovery.transfer.NodeFiles;
 import io.waystation.spi.Check;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.WaystationException;
-import io.waystation.spi.file.DurableFiles;
-import io.waystation.spi.store.BackupAttachments;
-import io.waystation.spi.store.BackupProgress;
-import io.waystation.spi.store.BackupRestores;
-import io.waystation.spi.store.BackupSettings;
-import io.waystation.spi.store.StagedRestore;
 import io.waystation.spi.text.Text;
 
 import org.jspecify.annotations.Nullable;

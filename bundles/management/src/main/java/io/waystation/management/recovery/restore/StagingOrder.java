@@ -1,12 +1,12 @@
 package io.waystation.management.recovery.restore;
 
+import io.waystation.internal.store.BackupSettings;
+import io.waystation.internal.topology.GroupDefinition;
+import io.waystation.internal.topology.Topology;
 import io.waystation.management.recovery.backup.repository.BackupTarget;
 import io.waystation.management.recovery.transfer.NodeFiles;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
-import io.waystation.spi.store.BackupSettings;
-import io.waystation.spi.topology.GroupDefinition;
-import io.waystation.spi.topology.Topology;
 
 import java.util.List;
 import java.util.Map;

@@ -2,13 +2,13 @@ package io.waystation.management.recovery.restore;
 
 import io.waystation.client.GroupTopics;
 import io.waystation.client.WaystationException;
+import io.waystation.internal.store.BackupTopics;
 import io.waystation.management.ClientErrors;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.Rejection;
 import io.waystation.management.core.connect.Cluster;
 import io.waystation.management.core.operation.Execution;
 import io.waystation.management.core.operation.Status;
-import io.waystation.spi.store.BackupTopics;
 import io.waystation.spi.text.Text;
 import io.waystation.wire.body.MessageQueue;
 import io.waystation.wire.body.QueueData;

@@ -4,6 +4,8 @@ import static io.waystation.management.core.state.JsonMappers.LENIENT;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 
+import io.waystation.internal.store.BackupParts;
+import io.waystation.internal.store.BackupRecords;
 import io.waystation.management.core.connect.BrokerGroup;
 import io.waystation.management.core.connect.Cluster;
 import io.waystation.management.core.operation.Claim;
@@ -20,8 +22,6 @@ import io.waystation.management.recovery.backup.repository.BackupChoice;
 import io.waystation.management.recovery.backup.repository.BackupTarget;
 import io.waystation.management.recovery.backup.repository.DirectoryTrees;
 import io.waystation.spi.WaystationException;
-import io.waystation.spi.store.BackupParts;
-import io.waystation.spi.store.BackupRecords;
 import io.waystation.spi.text.Text;
 
 import java.io.UncheckedIOException;

@@ -1,6 +1,6 @@
 package io.waystation.management.recovery.site;
 
-import io.waystation.spi.settings.catalog.SettingsCatalog;
+import io.waystation.internal.settings.catalog.SettingsCatalog;
 
 import java.util.List;
 import java.util.stream.Collectors;

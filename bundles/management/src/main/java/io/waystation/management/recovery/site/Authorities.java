@@ -1,6 +1,6 @@
 package io.waystation.management.recovery.site;
 
-import io.waystation.spi.tls.Pem;
+import io.waystation.internal.tls.Pem;
 
 import java.security.cert.X509Certificate;
 import java.util.Collections;

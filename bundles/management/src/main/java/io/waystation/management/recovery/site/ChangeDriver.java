@@ -1,8 +1,8 @@
 package io.waystation.management.recovery.site;
 
+import io.waystation.internal.site.SiteConfiguration;
 import io.waystation.management.Change;
 import io.waystation.management.ManagementException;
-import io.waystation.spi.site.SiteConfiguration;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -1,12 +1,12 @@
 package io.waystation.management.recovery.site;
 
+import io.waystation.internal.site.SiteConfiguration;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.cluster.Polling;
 import io.waystation.management.recovery.site.SiteLedger.Entry;
 import io.waystation.management.recovery.site.SiteOverview.State;
 import io.waystation.spi.GroupName;
-import io.waystation.spi.site.SiteConfiguration;
 import io.waystation.spi.text.Text;
 
 import java.util.Locale;

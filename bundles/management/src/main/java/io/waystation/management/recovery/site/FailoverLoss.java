@@ -1,7 +1,7 @@
 package io.waystation.management.recovery.site;
 
-import io.waystation.spi.site.DisasterRecovery;
-import io.waystation.spi.site.DisasterRecovery.LinkState;
+import io.waystation.internal.site.DisasterRecovery;
+import io.waystation.internal.site.DisasterRecovery.LinkState;
 
 import java.util.ArrayList;
 import java.util.List;

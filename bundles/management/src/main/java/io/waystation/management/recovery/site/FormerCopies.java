@@ -1,5 +1,10 @@
 package io.waystation.management.recovery.site;
 
+import io.waystation.internal.site.LogPoint;
+import io.waystation.internal.site.SiteAuthority;
+import io.waystation.internal.site.SiteGroup;
+import io.waystation.internal.site.SiteGroups;
+import io.waystation.internal.site.SiteRole;
 import io.waystation.management.Dynamic;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
@@ -8,11 +13,6 @@ import io.waystation.management.core.rpc.NodeCalls;
 import io.waystation.management.core.state.KeyValueCache;
 import io.waystation.management.recovery.transfer.BridgeSection;
 import io.waystation.spi.GroupName;
-import io.waystation.spi.site.LogPoint;
-import io.waystation.spi.site.SiteAuthority;
-import io.waystation.spi.site.SiteGroup;
-import io.waystation.spi.site.SiteGroups;
-import io.waystation.spi.site.SiteRole;
 import io.waystation.spi.text.Text;
 
 import java.util.ArrayList;

@@ -1,5 +1,7 @@
 package io.waystation.management.recovery.site;
 
+import io.waystation.internal.file.DurableFiles;
+import io.waystation.internal.tls.TlsIdentity;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.core.rpc.NodeCall;
@@ -7,9 +9,7 @@ import io.waystation.management.core.rpc.NodeCalls;
 import io.waystation.management.core.rpc.TokenCipher;
 import io.waystation.management.core.state.LocalSettings;
 import io.waystation.management.core.state.SecretFile;
-import io.waystation.spi.file.DurableFiles;
 import io.waystation.spi.text.Text;
-import io.waystation.spi.tls.TlsIdentity;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;

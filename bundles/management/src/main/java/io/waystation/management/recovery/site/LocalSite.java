@@ -1,5 +1,16 @@
 package io.waystation.management.recovery.site;
 
+import io.waystation.internal.site.DisasterRecovery;
+import io.waystation.internal.site.SiteConfiguration;
+import io.waystation.internal.site.SiteConfigurations;
+import io.waystation.internal.site.SiteGroups;
+import io.waystation.internal.site.SiteMessenger;
+import io.waystation.internal.tls.CertificateIssuer;
+import io.waystation.internal.tls.TlsAdmin;
+import io.waystation.internal.tls.TlsIdentity;
+import io.waystation.internal.topology.ClusterTopology;
+import io.waystation.internal.topology.Topology;
+import io.waystation.internal.transport.NodeTransport;
 import io.waystation.management.Change;
 import io.waystation.management.Dynamic;
 import io.waystation.management.ManagementException;
@@ -17,18 +28,7 @@ import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.cluster.FeatureLevel;
-import io.waystation.spi.site.DisasterRecovery;
-import io.waystation.spi.site.SiteConfiguration;
-import io.waystation.spi.site.SiteConfigurations;
-import io.waystation.spi.site.SiteGroups;
-import io.waystation.spi.site.SiteMessenger;
 import io.waystation.spi.text.Text;
-import io.waystation.spi.tls.CertificateIssuer;
-import io.waystation.spi.tls.TlsAdmin;
-import io.waystation.spi.tls.TlsIdentity;
-import io.waystation.spi.topology.ClusterTopology;
-import io.waystation.spi.topology.Topology;
-import io.waystation.spi.transport.NodeTransport;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,8 +1,8 @@
 package io.waystation.management.recovery.site;
 
+import io.waystation.internal.site.DisasterRecovery;
+import io.waystation.internal.site.SiteConfiguration;
 import io.waystation.management.Change;
-import io.waystation.spi.site.DisasterRecovery;
-import io.waystation.spi.site.SiteConfiguration;
 
 import java.util.List;
 import java.util.Map;

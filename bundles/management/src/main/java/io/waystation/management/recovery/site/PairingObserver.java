@@ -1,13 +1,13 @@
 package io.waystation.management.recovery.site;
 
+import io.waystation.internal.site.DisasterRecovery;
+import io.waystation.internal.site.SeedingProgress;
+import io.waystation.internal.site.SiteConfiguration;
 import io.waystation.management.recovery.site.PairingProgress.Kind;
 import io.waystation.management.recovery.site.PairingProgress.Status;
 import io.waystation.management.recovery.site.PairingProgress.Step;
 import io.waystation.management.recovery.transfer.MirroredSections;
 import io.waystation.spi.GroupName;
-import io.waystation.spi.site.DisasterRecovery;
-import io.waystation.spi.site.SeedingProgress;
-import io.waystation.spi.site.SiteConfiguration;
 import io.waystation.spi.text.Text;
 
 import java.util.ArrayList;

@@ -2,10 +2,10 @@ package io.waystation.management.recovery.site;
 
 import com.fasterxml.jackson.databind.DeserializationFeature;
 
+import io.waystation.internal.tls.TlsIdentity;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.core.state.JsonMappers;
 import io.waystation.spi.WaystationException;
-import io.waystation.spi.tls.TlsIdentity;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -1,9 +1,9 @@
 package io.waystation.management.recovery.site;
 
+import io.waystation.internal.site.DisasterRecovery;
+import io.waystation.internal.site.SiteConfiguration;
 import io.waystation.management.recovery.site.SitePlan.Kind;
 import io.waystation.management.recovery.site.SitePlan.Step;
-import io.waystation.spi.site.DisasterRecovery;
-import io.waystation.spi.site.SiteConfiguration;
 import io.waystation.spi.text.Text;
 
 import java.util.ArrayList;

@@ -1,12 +1,12 @@
 package io.waystation.management.recovery.site;
 
+import io.waystation.internal.site.SiteConfiguration;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.recovery.site.SitePlan.Kind;
 import io.waystation.management.recovery.site.SitePlan.Step;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.cluster.FeatureLevel;
-import io.waystation.spi.site.SiteConfiguration;
 import io.waystation.spi.text.Text;
 
 import java.util.ArrayList;

@@ -1,11 +1,11 @@
 package io.waystation.management.recovery.site;
 
+import io.waystation.internal.site.SiteMessageHandler;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.core.merge.SiteJson;
 import io.waystation.management.recovery.site.SiteLedger.Entry;
 import io.waystation.spi.WaystationException;
-import io.waystation.spi.site.SiteMessageHandler;
 
 import java.util.Map;
 import java.util.Optional;

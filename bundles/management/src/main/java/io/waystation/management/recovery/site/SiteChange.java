@@ -1,12 +1,12 @@
 package io.waystation.management.recovery.site;
 
+import io.waystation.internal.site.SiteConfiguration;
+import io.waystation.internal.site.SiteKeys;
+import io.waystation.internal.tls.TlsIdentity;
 import io.waystation.management.core.operation.Operation;
 import io.waystation.management.core.operation.OperationType;
 import io.waystation.management.core.operation.Status;
-import io.waystation.spi.site.SiteConfiguration;
-import io.waystation.spi.site.SiteKeys;
 import io.waystation.spi.text.Text;
-import io.waystation.spi.tls.TlsIdentity;
 
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -1,5 +1,6 @@
 package io.waystation.management.recovery.site;
 
+import io.waystation.internal.site.SiteConfiguration;
 import io.waystation.management.Action;
 import io.waystation.management.ActionContext;
 import io.waystation.management.Change;
@@ -10,7 +11,6 @@ import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.Role;
 import io.waystation.management.recovery.site.SiteOverview.State;
 import io.waystation.management.recovery.site.SitePlan.Kind;
-import io.waystation.spi.site.SiteConfiguration;
 import io.waystation.spi.text.Text;
 
 import java.util.List;

@@ -1,16 +1,16 @@
 package io.waystation.management.recovery.site;
 
+import io.waystation.internal.settings.Owner;
+import io.waystation.internal.settings.catalog.SettingsCatalog;
+import io.waystation.internal.site.SiteConfiguration;
+import io.waystation.internal.tls.TlsAdmin;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.core.rpc.NodeCall;
 import io.waystation.management.core.rpc.NodeCalls;
 import io.waystation.management.core.state.BridgeOutline;
 import io.waystation.management.core.state.LocalSettings;
-import io.waystation.spi.settings.Owner;
 import io.waystation.spi.settings.Setting;
-import io.waystation.spi.settings.catalog.SettingsCatalog;
-import io.waystation.spi.site.SiteConfiguration;
-import io.waystation.spi.tls.TlsAdmin;
 
 import java.time.Duration;
 import java.util.List;

@@ -1,5 +1,11 @@
 package io.waystation.management.recovery.site;
 
+import io.waystation.internal.site.DisasterRecovery;
+import io.waystation.internal.site.SiteConfigurations;
+import io.waystation.internal.site.SiteGroups;
+import io.waystation.internal.site.SiteMessenger;
+import io.waystation.internal.topology.ClusterTopology;
+import io.waystation.internal.transport.NodeTransport;
 import io.waystation.management.cluster.rules.NodeRules;
 import io.waystation.management.core.auth.ActionGuard;
 import io.waystation.management.core.feature.LocalNode;
@@ -12,12 +18,6 @@ import io.waystation.management.core.state.KeyValueCache;
 import io.waystation.management.core.state.LocalConsole;
 import io.waystation.management.core.state.LocalSettings;
 import io.waystation.management.recovery.transfer.SiteSettings;
-import io.waystation.spi.site.DisasterRecovery;
-import io.waystation.spi.site.SiteConfigurations;
-import io.waystation.spi.site.SiteGroups;
-import io.waystation.spi.site.SiteMessenger;
-import io.waystation.spi.topology.ClusterTopology;
-import io.waystation.spi.transport.NodeTransport;
 
 import java.util.List;
 

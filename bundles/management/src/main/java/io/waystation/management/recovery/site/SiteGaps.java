@@ -1,10 +1,10 @@
 package io.waystation.management.recovery.site;
 
+import io.waystation.internal.settings.Owner;
+import io.waystation.internal.settings.catalog.SettingsCatalog;
+import io.waystation.internal.site.SiteConfiguration;
+import io.waystation.internal.site.SiteKeys;
 import io.waystation.spi.GroupName;
-import io.waystation.spi.settings.Owner;
-import io.waystation.spi.settings.catalog.SettingsCatalog;
-import io.waystation.spi.site.SiteConfiguration;
-import io.waystation.spi.site.SiteKeys;
 import io.waystation.spi.text.Text;
 
 import java.util.ArrayList;

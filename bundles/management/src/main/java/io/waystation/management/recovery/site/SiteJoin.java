@@ -1,5 +1,7 @@
 package io.waystation.management.recovery.site;
 
+import io.waystation.internal.site.SiteConfiguration;
+import io.waystation.internal.site.SiteMessenger;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.Rejection;
@@ -7,8 +9,6 @@ import io.waystation.management.recovery.site.SiteLedger.Entry;
 import io.waystation.management.recovery.site.SiteOverview.State;
 import io.waystation.management.recovery.site.SitePlan.Kind;
 import io.waystation.management.recovery.site.SitePlan.Step;
-import io.waystation.spi.site.SiteConfiguration;
-import io.waystation.spi.site.SiteMessenger;
 import io.waystation.spi.text.Text;
 
 import java.util.ArrayList;

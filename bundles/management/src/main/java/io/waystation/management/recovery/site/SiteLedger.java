@@ -1,7 +1,7 @@
 package io.waystation.management.recovery.site;
 
+import io.waystation.internal.site.SiteConfiguration;
 import io.waystation.management.core.merge.SiteJson;
-import io.waystation.spi.site.SiteConfiguration;
 
 import org.jspecify.annotations.Nullable;
 

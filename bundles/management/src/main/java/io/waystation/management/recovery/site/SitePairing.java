@@ -1,6 +1,9 @@
 package io.waystation.management.recovery.site;
 
 import io.waystation.controller.DocumentType;
+import io.waystation.internal.site.SiteConfiguration;
+import io.waystation.internal.site.SiteKeys;
+import io.waystation.internal.site.SiteMessenger;
 import io.waystation.management.Action;
 import io.waystation.management.ActionContext;
 import io.waystation.management.Change;
@@ -14,9 +17,6 @@ import io.waystation.management.cluster.BrokerGroups;
 import io.waystation.management.core.connect.BrokerGroup;
 import io.waystation.management.recovery.site.SiteLedger.Entry;
 import io.waystation.management.recovery.site.SiteOverview.State;
-import io.waystation.spi.site.SiteConfiguration;
-import io.waystation.spi.site.SiteKeys;
-import io.waystation.spi.site.SiteMessenger;
 import io.waystation.spi.text.Text;
 
 import java.util.List;

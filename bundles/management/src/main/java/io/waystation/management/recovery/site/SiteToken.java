@@ -1,10 +1,10 @@
 package io.waystation.management.recovery.site;
 
+import io.waystation.internal.site.SiteConfiguration;
+import io.waystation.internal.site.SiteKeys;
 import io.waystation.management.ManagementException;
 import io.waystation.management.core.merge.SiteJson;
 import io.waystation.spi.WaystationException;
-import io.waystation.spi.site.SiteConfiguration;
-import io.waystation.spi.site.SiteKeys;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;

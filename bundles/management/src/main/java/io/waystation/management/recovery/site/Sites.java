@@ -1,5 +1,6 @@
 package io.waystation.management.recovery.site;
 
+import io.waystation.internal.site.DisasterRecovery;
 import io.waystation.management.Action;
 import io.waystation.management.ActionContext;
 import io.waystation.management.Change;
@@ -11,7 +12,6 @@ import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.Role;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.WaystationException;
-import io.waystation.spi.site.DisasterRecovery;
 import io.waystation.spi.text.Text;
 
 import java.util.ArrayList;

@@ -2,6 +2,9 @@ package io.waystation.management.recovery.transfer;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 
+import io.waystation.internal.alarm.NodeAlarmSource;
+import io.waystation.internal.file.DurableFiles;
+import io.waystation.internal.store.BackupAttachments;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.cluster.plugin.PluginFile;
@@ -10,10 +13,7 @@ import io.waystation.management.cluster.plugin.rollout.PluginTransfer;
 import io.waystation.management.core.audit.AuditTransfer;
 import io.waystation.management.core.state.DamageAlarms;
 import io.waystation.management.core.state.Sha256;
-import io.waystation.spi.alarm.NodeAlarmSource;
 import io.waystation.spi.cluster.FeatureLevel;
-import io.waystation.spi.file.DurableFiles;
-import io.waystation.spi.store.BackupAttachments;
 import io.waystation.spi.text.Text;
 
 import org.slf4j.Logger;

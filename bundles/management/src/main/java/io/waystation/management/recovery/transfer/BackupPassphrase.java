@@ -2,11 +2,11 @@ package io.waystation.management.recovery.transfer;
 
 import io.waystation.controller.DocumentType;
 import io.waystation.controller.KeyValues;
+import io.waystation.internal.store.BackupSettings;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.core.state.KeyValueCache;
 import io.waystation.management.core.state.Setting;
 import io.waystation.spi.cluster.FeatureLevel;
-import io.waystation.spi.store.BackupSettings;
 
 import java.util.Optional;
 

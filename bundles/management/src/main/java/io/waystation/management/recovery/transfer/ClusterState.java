@@ -5,11 +5,11 @@ import static io.waystation.management.core.state.JsonMappers.LENIENT;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 
+import io.waystation.internal.cluster.FormatVersion;
+import io.waystation.internal.store.BackupSettings;
+import io.waystation.internal.tls.TlsAdmin;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
-import io.waystation.spi.cluster.FormatVersion;
-import io.waystation.spi.store.BackupSettings;
-import io.waystation.spi.tls.TlsAdmin;
 
 import java.util.List;
 import java.util.Map;

@@ -4,13 +4,13 @@ import io.waystation.controller.Configuration;
 import io.waystation.controller.PortAllocator;
 import io.waystation.controller.TopologyChange;
 import io.waystation.controller.options.ConfigurationCatalogue;
+import io.waystation.internal.store.RestoredGroup;
+import io.waystation.internal.topology.GroupDefinition;
+import io.waystation.internal.topology.Topology;
 import io.waystation.management.core.state.Controller;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.cluster.ClusterFeatures;
 import io.waystation.spi.replication.GroupOptions;
-import io.waystation.spi.store.RestoredGroup;
-import io.waystation.spi.topology.GroupDefinition;
-import io.waystation.spi.topology.Topology;
 
 import java.util.List;
 import java.util.Map;

@@ -2,9 +2,9 @@ package io.waystation.management.recovery.transfer;
 
 import io.waystation.controller.DocumentType;
 import io.waystation.controller.KeyValues;
+import io.waystation.internal.site.SiteConfiguration;
 import io.waystation.management.core.state.Controller;
 import io.waystation.spi.GroupName;
-import io.waystation.spi.site.SiteConfiguration;
 
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.waystation.management.recovery.transfer;
 
+import io.waystation.internal.file.DurableFiles;
 import io.waystation.management.core.state.SecretFile;
-import io.waystation.spi.file.DurableFiles;
 
 import java.io.IOException;
 import java.nio.file.Files;

@@ -2,14 +2,14 @@ package io.waystation.management.recovery.transfer;
 
 import io.waystation.controller.DocumentType;
 import io.waystation.controller.KeyValues;
+import io.waystation.internal.site.SharedSettings;
+import io.waystation.internal.site.SiteConfiguration;
+import io.waystation.internal.site.SiteConfigurations;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.core.state.KeyValueCache;
 import io.waystation.management.core.state.SecretCipher;
 import io.waystation.spi.WaystationException;
-import io.waystation.spi.site.SharedSettings;
-import io.waystation.spi.site.SiteConfiguration;
-import io.waystation.spi.site.SiteConfigurations;
 import io.waystation.spi.text.Text;
 
 import java.util.List;

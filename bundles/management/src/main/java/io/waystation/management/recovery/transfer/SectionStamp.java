@@ -2,8 +2,8 @@ package io.waystation.management.recovery.transfer;
 
 import io.waystation.controller.DocumentType;
 import io.waystation.controller.KeyValues;
+import io.waystation.internal.site.SharedSettings.Section;
 import io.waystation.management.core.merge.VersionedItems;
-import io.waystation.spi.site.SharedSettings.Section;
 
 import java.util.HexFormat;
 import java.util.Map;

@@ -1,5 +1,6 @@
 package io.waystation.management.recovery.transfer;
 
+import io.waystation.internal.site.SharedSettings;
 import io.waystation.management.Change;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
@@ -8,7 +9,6 @@ import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
 import io.waystation.spi.cluster.ClusterFeatures;
 import io.waystation.spi.cluster.FeatureLevel;
-import io.waystation.spi.site.SharedSettings;
 import io.waystation.spi.text.Text;
 
 import org.jspecify.annotations.Nullable;

@@ -1,9 +1,9 @@
 package io.waystation.management.security.acl;
 
+import io.waystation.internal.access.AccessRules;
+import io.waystation.internal.access.ClientRights;
 import io.waystation.management.security.acl.StoredClientUsers.PreviousKey;
 import io.waystation.management.security.acl.StoredClientUsers.UserWithSecret;
-import io.waystation.spi.access.AccessRules;
-import io.waystation.spi.access.ClientRights;
 import io.waystation.wire.Credentials;
 
 import org.jspecify.annotations.Nullable;

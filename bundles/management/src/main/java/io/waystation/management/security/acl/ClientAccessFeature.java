@@ -1,6 +1,7 @@
 package io.waystation.management.security.acl;
 
 import io.waystation.controller.DocumentType;
+import io.waystation.internal.tls.NodeTls;
 import io.waystation.management.core.audit.AuditStore;
 import io.waystation.management.core.feature.LocalNode;
 import io.waystation.management.core.feature.ManagementFeature;
@@ -14,7 +15,6 @@ import io.waystation.management.security.certificate.TlsDisabledAlarm;
 import io.waystation.management.security.quota.Quotas;
 import io.waystation.management.security.quota.StoredQuotas;
 import io.waystation.spi.cluster.ClusterFeatures;
-import io.waystation.spi.tls.NodeTls;
 
 import java.util.List;
 

@@ -1,11 +1,11 @@
 package io.waystation.management.security.acl;
 
+import io.waystation.internal.access.ClientKeys;
+import io.waystation.internal.access.Permission;
+import io.waystation.internal.access.Permissions;
+import io.waystation.internal.access.Permissions.JmsRule;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
-import io.waystation.spi.access.ClientKeys;
-import io.waystation.spi.access.Permission;
-import io.waystation.spi.access.Permissions;
-import io.waystation.spi.access.Permissions.JmsRule;
 import io.waystation.spi.text.Text;
 import io.waystation.wire.jms.DestinationPattern;
 

@@ -1,12 +1,12 @@
 package io.waystation.management.security.acl;
 
+import io.waystation.internal.access.ClientKeys;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.Rejection;
 import io.waystation.management.core.state.SecretFile;
 import io.waystation.management.security.acl.StoredClientUsers.PreviousKey;
 import io.waystation.management.security.acl.StoredClientUsers.UserWithSecret;
-import io.waystation.spi.access.ClientKeys;
 import io.waystation.spi.cluster.ClusterFeatures;
 import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.spi.text.Text;

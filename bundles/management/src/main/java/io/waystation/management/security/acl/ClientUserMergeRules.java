@@ -1,10 +1,10 @@
 package io.waystation.management.security.acl;
 
 import io.waystation.controller.DocumentType;
+import io.waystation.internal.access.Permission;
+import io.waystation.internal.access.Permissions;
 import io.waystation.management.core.merge.MergeRules;
 import io.waystation.management.security.acl.StoredClientUsers.UserWithSecret;
-import io.waystation.spi.access.Permission;
-import io.waystation.spi.access.Permissions;
 import io.waystation.wire.jms.DestinationPattern;
 
 import java.util.Map;

@@ -2,6 +2,7 @@ package io.waystation.management.security.acl;
 
 import io.waystation.client.Admin;
 import io.waystation.controller.KeyValues;
+import io.waystation.internal.access.ClientKeys;
 import io.waystation.management.Action;
 import io.waystation.management.ActionContext;
 import io.waystation.management.Change;
@@ -15,7 +16,6 @@ import io.waystation.management.core.state.SecretFile;
 import io.waystation.management.security.acl.ClientUserChanges.Rotation;
 import io.waystation.management.security.acl.StoredClientUsers.PreviousKey;
 import io.waystation.management.security.acl.StoredClientUsers.UserWithSecret;
-import io.waystation.spi.access.ClientKeys;
 import io.waystation.spi.cluster.ClusterFeatures;
 import io.waystation.spi.text.Text;
 import io.waystation.wire.Credentials;

@@ -1,6 +1,16 @@
 package io.waystation.management.security.acl;
 
 import io.waystation.controller.KeyValues;
+import io.waystation.internal.access.AccessRules;
+import io.waystation.internal.access.ClientAccess;
+import io.waystation.internal.access.ClientChange;
+import io.waystation.internal.access.ClientRights;
+import io.waystation.internal.access.RateLimit;
+import io.waystation.internal.alarm.NodeAlarmSource;
+import io.waystation.internal.env.BackgroundExecutor;
+import io.waystation.internal.file.Marker;
+import io.waystation.internal.store.BackupSettings;
+import io.waystation.internal.transport.NodeTransport;
 import io.waystation.management.ManagementException;
 import io.waystation.management.core.audit.ClientAudit;
 import io.waystation.management.core.auth.RestoredAccess;
@@ -18,17 +28,7 @@ import io.waystation.management.security.certificate.CertificateFiles;
 import io.waystation.management.security.certificate.NodeCertificates;
 import io.waystation.management.security.quota.StoredQuotas;
 import io.waystation.management.security.secrets.NodeSecrets;
-import io.waystation.spi.access.AccessRules;
-import io.waystation.spi.access.ClientAccess;
-import io.waystation.spi.access.ClientChange;
-import io.waystation.spi.access.ClientRights;
-import io.waystation.spi.access.RateLimit;
-import io.waystation.spi.alarm.NodeAlarmSource;
 import io.waystation.spi.alarm.ReplicaAlarm;
-import io.waystation.spi.env.BackgroundExecutor;
-import io.waystation.spi.file.Marker;
-import io.waystation.spi.store.BackupSettings;
-import io.waystation.spi.transport.NodeTransport;
 import io.waystation.wire.Credentials;
 
 import org.jspecify.annotations.Nullable;

@@ -1,9 +1,9 @@
 package io.waystation.management.security.acl;
 
+import io.waystation.internal.access.ClientAccess;
+import io.waystation.internal.secret.KeyRing;
+import io.waystation.internal.secret.SecretsKey;
 import io.waystation.management.core.state.SecretFile;
-import io.waystation.spi.access.ClientAccess;
-import io.waystation.spi.secret.KeyRing;
-import io.waystation.spi.secret.SecretsKey;
 import io.waystation.wire.Credentials;
 
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package io.waystation.management.security.acl;
 
+import io.waystation.internal.status.BrokerStatus;
 import io.waystation.management.core.connect.ReplicaFacts;
-import io.waystation.spi.status.BrokerStatus;
 import io.waystation.spi.text.Text;
 
 import java.util.Collection;

@@ -1,8 +1,8 @@
 package io.waystation.management.security.acl;
 
 import io.waystation.controller.DocumentType;
-import io.waystation.spi.access.ClientAccess;
-import io.waystation.spi.access.ClientRights;
+import io.waystation.internal.access.ClientAccess;
+import io.waystation.internal.access.ClientRights;
 import io.waystation.spi.text.InvalidValueException;
 import io.waystation.spi.text.Text;
 

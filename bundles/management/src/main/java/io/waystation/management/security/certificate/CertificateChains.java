@@ -1,8 +1,8 @@
 package io.waystation.management.security.certificate;
 
+import io.waystation.internal.tls.NameConstraints;
 import io.waystation.management.Rejection;
 import io.waystation.spi.text.Text;
-import io.waystation.spi.tls.NameConstraints;
 
 import java.security.GeneralSecurityException;
 import java.security.cert.CertPathValidator;

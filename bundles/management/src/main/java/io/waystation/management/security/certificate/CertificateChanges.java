@@ -1,11 +1,11 @@
 package io.waystation.management.security.certificate;
 
 import io.waystation.controller.KeyValues;
+import io.waystation.internal.tls.Pem;
+import io.waystation.internal.tls.TlsIdentity;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.Rejection;
-import io.waystation.spi.tls.Pem;
-import io.waystation.spi.tls.TlsIdentity;
 
 import java.security.cert.X509CRL;
 import java.security.cert.X509Certificate;

@@ -1,11 +1,11 @@
 package io.waystation.management.security.certificate;
 
 import io.waystation.controller.KeyValues;
+import io.waystation.internal.certificate.ClientCertificates;
+import io.waystation.internal.file.DurableFiles;
+import io.waystation.internal.file.Marker;
 import io.waystation.management.ManagementException;
 import io.waystation.management.core.state.SecretFile;
-import io.waystation.spi.certificate.ClientCertificates;
-import io.waystation.spi.file.DurableFiles;
-import io.waystation.spi.file.Marker;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

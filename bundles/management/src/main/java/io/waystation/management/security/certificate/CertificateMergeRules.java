@@ -2,9 +2,9 @@ package io.waystation.management.security.certificate;
 
 import io.waystation.controller.DocumentType;
 import io.waystation.controller.KeyValues;
+import io.waystation.internal.tls.Pem;
 import io.waystation.management.core.merge.MergeRules;
 import io.waystation.management.core.merge.SiteJson;
-import io.waystation.spi.tls.Pem;
 
 import java.security.cert.X509Certificate;
 import java.util.List;

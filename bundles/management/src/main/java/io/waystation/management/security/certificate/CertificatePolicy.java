@@ -1,6 +1,6 @@
 package io.waystation.management.security.certificate;
 
-import io.waystation.spi.access.ClientKeys;
+import io.waystation.internal.access.ClientKeys;
 import io.waystation.spi.text.Text;
 
 import java.security.cert.X509Certificate;

@@ -1,8 +1,8 @@
 package io.waystation.management.security.certificate;
 
+import io.waystation.internal.tls.TlsFiles;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.text.Text;
-import io.waystation.spi.tls.TlsFiles;
 
 import java.security.cert.X509Certificate;
 import java.time.Instant;

@@ -1,6 +1,11 @@
 package io.waystation.management.security.certificate;
 
 import io.waystation.controller.KeyValues;
+import io.waystation.internal.access.ClientAccess;
+import io.waystation.internal.tls.CertificateIssuer;
+import io.waystation.internal.tls.NodeTls;
+import io.waystation.internal.tls.TlsFiles;
+import io.waystation.internal.tls.TlsIdentity;
 import io.waystation.management.Action;
 import io.waystation.management.ActionContext;
 import io.waystation.management.Body;
@@ -16,14 +21,9 @@ import io.waystation.management.security.connection.ConnectionOrder;
 import io.waystation.management.security.connection.ConnectionPage;
 import io.waystation.management.security.connection.Connections;
 import io.waystation.spi.WaystationException;
-import io.waystation.spi.access.ClientAccess;
 import io.waystation.spi.cluster.ClusterFeatures;
 import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.spi.text.Text;
-import io.waystation.spi.tls.CertificateIssuer;
-import io.waystation.spi.tls.NodeTls;
-import io.waystation.spi.tls.TlsFiles;
-import io.waystation.spi.tls.TlsIdentity;
 
 import java.nio.file.Path;
 import java.time.Instant;

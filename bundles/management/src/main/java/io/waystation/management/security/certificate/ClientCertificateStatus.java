@@ -1,6 +1,6 @@
 package io.waystation.management.security.certificate;
 
-import io.waystation.spi.tls.CertificateInfo;
+import io.waystation.internal.tls.CertificateInfo;
 
 import java.security.cert.X509Certificate;
 import java.util.List;

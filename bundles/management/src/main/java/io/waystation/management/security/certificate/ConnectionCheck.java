@@ -1,7 +1,7 @@
 package io.waystation.management.security.certificate;
 
-import io.waystation.spi.certificate.CertificateCheck;
-import io.waystation.spi.certificate.PresentedCertificate;
+import io.waystation.internal.certificate.CertificateCheck;
+import io.waystation.internal.certificate.PresentedCertificate;
 
 import org.jspecify.annotations.Nullable;
 

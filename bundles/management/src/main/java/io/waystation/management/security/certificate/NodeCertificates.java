@@ -1,12 +1,12 @@
 package io.waystation.management.security.certificate;
 
 import io.waystation.controller.KeyValues;
+import io.waystation.internal.certificate.CertificateCheck;
+import io.waystation.internal.certificate.ClientCertificates;
+import io.waystation.internal.tls.NodeTls;
+import io.waystation.internal.tls.TlsContexts;
+import io.waystation.internal.tls.TlsIdentity;
 import io.waystation.spi.alarm.ReplicaAlarm;
-import io.waystation.spi.certificate.CertificateCheck;
-import io.waystation.spi.certificate.ClientCertificates;
-import io.waystation.spi.tls.NodeTls;
-import io.waystation.spi.tls.TlsContexts;
-import io.waystation.spi.tls.TlsIdentity;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

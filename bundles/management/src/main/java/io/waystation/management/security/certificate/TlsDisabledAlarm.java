@@ -1,7 +1,7 @@
 package io.waystation.management.security.certificate;
 
 import io.waystation.controller.KeyValues;
-import io.waystation.spi.alarm.NodeAlarmSource;
+import io.waystation.internal.alarm.NodeAlarmSource;
 import io.waystation.spi.alarm.ReplicaAlarm;
 
 import java.util.List;

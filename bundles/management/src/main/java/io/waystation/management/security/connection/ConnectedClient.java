@@ -1,7 +1,7 @@
 package io.waystation.management.security.connection;
 
-import io.waystation.spi.access.ClientAccess;
-import io.waystation.spi.access.OpenConnection;
+import io.waystation.internal.access.ClientAccess;
+import io.waystation.internal.access.OpenConnection;
 
 import java.util.List;
 import java.util.Locale;

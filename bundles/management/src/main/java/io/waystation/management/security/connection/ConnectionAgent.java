@@ -1,9 +1,9 @@
 package io.waystation.management.security.connection;
 
+import io.waystation.internal.access.OpenConnections;
+import io.waystation.internal.transport.NodeTransport;
 import io.waystation.management.core.rpc.NodeCall;
 import io.waystation.management.core.rpc.NodeCalls;
-import io.waystation.spi.access.OpenConnections;
-import io.waystation.spi.transport.NodeTransport;
 
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;

@@ -1,6 +1,6 @@
 package io.waystation.management.security.connection;
 
-import io.waystation.spi.access.ClientAccess;
+import io.waystation.internal.access.ClientAccess;
 
 import java.util.Comparator;
 

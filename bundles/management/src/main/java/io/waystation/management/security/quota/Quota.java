@@ -1,11 +1,11 @@
 package io.waystation.management.security.quota;
 
+import io.waystation.internal.access.ClientKeys;
+import io.waystation.internal.access.RateLimit;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.core.connect.ConsumerGroup;
 import io.waystation.management.core.connect.Topic;
-import io.waystation.spi.access.ClientKeys;
-import io.waystation.spi.access.RateLimit;
 import io.waystation.spi.text.Text;
 
 import java.util.regex.Pattern;

@@ -1,9 +1,9 @@
 package io.waystation.management.security.quota;
 
+import io.waystation.internal.status.RateLimitCounts;
 import io.waystation.management.Resource;
 import io.waystation.management.core.connect.Replica;
 import io.waystation.management.core.connect.ReplicaFacts;
-import io.waystation.spi.status.RateLimitCounts;
 
 import java.util.Collection;
 import java.util.List;

@@ -2,9 +2,9 @@ package io.waystation.management.security.quota;
 
 import io.waystation.controller.DocumentType;
 import io.waystation.controller.KeyValues;
+import io.waystation.internal.access.RateLimit;
 import io.waystation.management.ManagementException;
 import io.waystation.management.Rejection;
-import io.waystation.spi.access.RateLimit;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

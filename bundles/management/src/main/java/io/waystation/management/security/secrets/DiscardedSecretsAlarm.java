@@ -1,8 +1,8 @@
 package io.waystation.management.security.secrets;
 
 import io.waystation.controller.KeyValues;
+import io.waystation.internal.alarm.NodeAlarmSource;
 import io.waystation.management.core.state.SecretFeature;
-import io.waystation.spi.alarm.NodeAlarmSource;
 import io.waystation.spi.alarm.ReplicaAlarm;
 
 import java.util.List;

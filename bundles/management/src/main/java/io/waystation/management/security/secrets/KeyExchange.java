@@ -1,5 +1,8 @@
 package io.waystation.management.security.secrets;
 
+import io.waystation.internal.secret.KeyRing;
+import io.waystation.internal.secret.SecretsKey;
+import io.waystation.internal.transport.NodeTransport;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.core.rpc.NodeCall;
 import io.waystation.management.core.rpc.NodeCalls;
@@ -7,9 +10,6 @@ import io.waystation.management.core.rpc.NodeOutcomes;
 import io.waystation.management.core.state.SecretCipher;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.cluster.FeatureLevel;
-import io.waystation.spi.secret.KeyRing;
-import io.waystation.spi.secret.SecretsKey;
-import io.waystation.spi.transport.NodeTransport;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

@@ -1,10 +1,10 @@
 package io.waystation.management.security.secrets;
 
+import io.waystation.internal.secret.KeyRing;
+import io.waystation.internal.site.SiteConfigurations;
 import io.waystation.management.Rejection;
 import io.waystation.management.core.rpc.NodeCall;
 import io.waystation.management.core.rpc.NodeCalls;
-import io.waystation.spi.secret.KeyRing;
-import io.waystation.spi.site.SiteConfigurations;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

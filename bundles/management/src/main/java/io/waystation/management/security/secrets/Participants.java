@@ -1,11 +1,11 @@
 package io.waystation.management.security.secrets;
 
+import io.waystation.internal.transport.NodeTransport;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.core.operation.Execution;
 import io.waystation.management.core.rpc.NodeCalls;
 import io.waystation.spi.NodeId;
-import io.waystation.spi.transport.NodeTransport;
 
 import java.time.Duration;
 import java.util.List;

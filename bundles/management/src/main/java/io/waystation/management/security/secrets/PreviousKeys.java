@@ -1,8 +1,8 @@
 package io.waystation.management.security.secrets;
 
+import io.waystation.internal.secret.SecretsKey;
 import io.waystation.management.core.state.SecretEntries;
 import io.waystation.management.core.state.SecretView;
-import io.waystation.spi.secret.SecretsKey;
 
 import java.util.List;
 import java.util.stream.Collectors;

@@ -1,9 +1,9 @@
 package io.waystation.management.security.secrets;
 
+import io.waystation.internal.secret.SecretsKey;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.core.state.SecretEntries;
 import io.waystation.management.core.state.SecretView;
-import io.waystation.spi.secret.SecretsKey;
 
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;

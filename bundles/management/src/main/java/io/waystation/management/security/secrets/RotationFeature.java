@@ -1,12 +1,12 @@
 package io.waystation.management.security.secrets;
 
+import io.waystation.internal.transport.NodeTransport;
 import io.waystation.management.core.feature.ManagementFeature;
 import io.waystation.management.core.feature.NodeServices;
 import io.waystation.management.core.operation.Job;
 import io.waystation.management.core.operation.OperationLedger;
 import io.waystation.management.core.rpc.NodeCalls;
 import io.waystation.management.core.state.KeyValueCache;
-import io.waystation.spi.transport.NodeTransport;
 
 import java.util.List;
 

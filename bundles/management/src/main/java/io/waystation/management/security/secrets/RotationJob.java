@@ -1,5 +1,7 @@
 package io.waystation.management.security.secrets;
 
+import io.waystation.internal.secret.SecretsKey;
+import io.waystation.internal.transport.NodeTransport;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.core.operation.Execution;
 import io.waystation.management.core.operation.Job;
@@ -8,9 +10,7 @@ import io.waystation.management.core.rpc.NodeCalls;
 import io.waystation.management.core.state.KeyValueCache;
 import io.waystation.management.core.state.SecretEntries;
 import io.waystation.management.core.state.SecretView;
-import io.waystation.spi.secret.SecretsKey;
 import io.waystation.spi.text.Text;
-import io.waystation.spi.transport.NodeTransport;
 
 import java.time.Duration;
 import java.util.ArrayList;

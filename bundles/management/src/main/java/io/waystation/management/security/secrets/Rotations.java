@@ -1,5 +1,7 @@
 package io.waystation.management.security.secrets;
 
+import io.waystation.internal.secret.SecretsKey;
+import io.waystation.internal.transport.NodeTransport;
 import io.waystation.management.Action;
 import io.waystation.management.ActionContext;
 import io.waystation.management.Change;
@@ -17,8 +19,6 @@ import io.waystation.management.core.rpc.NodeCalls;
 import io.waystation.management.core.state.KeyValueCache;
 import io.waystation.management.core.state.SecretCipher;
 import io.waystation.spi.cluster.FeatureLevel;
-import io.waystation.spi.secret.SecretsKey;
-import io.waystation.spi.transport.NodeTransport;
 
 import java.util.List;
 import java.util.Optional;

@@ -1,6 +1,8 @@
 package io.waystation.management.security.secrets;
 
 import io.waystation.controller.DocumentType;
+import io.waystation.internal.transport.ClusterSecret;
+import io.waystation.internal.transport.ClusterSecret.Step;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.core.rpc.NodeCall;
@@ -11,8 +13,6 @@ import io.waystation.management.core.state.SecretFile;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.text.Text;
-import io.waystation.spi.transport.ClusterSecret;
-import io.waystation.spi.transport.ClusterSecret.Step;
 
 import java.time.Duration;
 import java.util.List;

@@ -1,6 +1,8 @@
 package io.waystation.management.security.secrets;
 
 import io.waystation.controller.DocumentType;
+import io.waystation.internal.secret.SecretsKey;
+import io.waystation.internal.store.BackupSettings;
 import io.waystation.management.Action;
 import io.waystation.management.ActionContext;
 import io.waystation.management.Change;
@@ -17,8 +19,6 @@ import io.waystation.management.core.state.SecretFeature;
 import io.waystation.management.core.state.SecretView;
 import io.waystation.management.core.state.Setting;
 import io.waystation.spi.cluster.FeatureLevel;
-import io.waystation.spi.secret.SecretsKey;
-import io.waystation.spi.store.BackupSettings;
 import io.waystation.spi.text.Text;
 
 import java.util.ArrayList;

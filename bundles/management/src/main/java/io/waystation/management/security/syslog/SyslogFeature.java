@@ -1,13 +1,13 @@
 package io.waystation.management.security.syslog;
 
 import io.waystation.controller.KeyValues;
+import io.waystation.internal.transport.NodeTransport;
 import io.waystation.management.core.audit.AuditStore;
 import io.waystation.management.core.feature.LocalNode;
 import io.waystation.management.core.feature.ManagementFeature;
 import io.waystation.management.core.feature.NodeServices;
 import io.waystation.management.core.rpc.NodeCalls;
 import io.waystation.management.core.state.KeyValueCache;
-import io.waystation.spi.transport.NodeTransport;
 
 import java.util.List;
 

@@ -1,6 +1,8 @@
 package io.waystation.management.security.syslog;
 
 import io.waystation.controller.KeyValues;
+import io.waystation.internal.alarm.NodeAlarmSource;
+import io.waystation.internal.transport.NodeTransport;
 import io.waystation.management.ManagementException;
 import io.waystation.management.TestReport;
 import io.waystation.management.core.audit.AuditStore;
@@ -10,10 +12,8 @@ import io.waystation.management.core.rpc.NodeCalls;
 import io.waystation.management.security.syslog.ForwardingStatus.State;
 import io.waystation.management.security.syslog.Positions.Position;
 import io.waystation.spi.NodeId;
-import io.waystation.spi.alarm.NodeAlarmSource;
 import io.waystation.spi.alarm.ReplicaAlarm;
 import io.waystation.spi.text.Text;
-import io.waystation.spi.transport.NodeTransport;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

@@ -1,12 +1,12 @@
 package io.waystation.management.security.syslog;
 
+import io.waystation.internal.tls.Pem;
+import io.waystation.internal.tls.TlsIdentity;
 import io.waystation.management.Default;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.text.Text;
-import io.waystation.spi.tls.Pem;
-import io.waystation.spi.tls.TlsIdentity;
 
 import java.net.InetAddress;
 import java.security.cert.X509Certificate;

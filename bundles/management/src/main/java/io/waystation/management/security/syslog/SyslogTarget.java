@@ -2,13 +2,13 @@ package io.waystation.management.security.syslog;
 
 import io.waystation.controller.DocumentType;
 import io.waystation.controller.KeyValues;
+import io.waystation.internal.tls.TlsIdentity;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.core.outbound.Outbound;
 import io.waystation.management.core.state.StoredDocument;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.text.Text;
-import io.waystation.spi.tls.TlsIdentity;
 
 import java.util.HashMap;
 import java.util.Map;

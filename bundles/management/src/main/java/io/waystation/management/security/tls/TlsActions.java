@@ -1,5 +1,11 @@
 package io.waystation.management.security.tls;
 
+import io.waystation.internal.tls.CertificateInfo;
+import io.waystation.internal.tls.NodeTls;
+import io.waystation.internal.tls.TlsAdmin;
+import io.waystation.internal.tls.TlsIdentity;
+import io.waystation.internal.tls.TlsPolicy;
+import io.waystation.internal.tls.TlsStatus;
 import io.waystation.management.Action;
 import io.waystation.management.ActionContext;
 import io.waystation.management.Change;
@@ -13,12 +19,6 @@ import io.waystation.management.security.certificate.StoredCertificates;
 import io.waystation.spi.Check;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.text.Text;
-import io.waystation.spi.tls.CertificateInfo;
-import io.waystation.spi.tls.NodeTls;
-import io.waystation.spi.tls.TlsAdmin;
-import io.waystation.spi.tls.TlsIdentity;
-import io.waystation.spi.tls.TlsPolicy;
-import io.waystation.spi.tls.TlsStatus;
 
 import java.util.List;
 

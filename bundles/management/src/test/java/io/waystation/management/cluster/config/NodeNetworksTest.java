@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.waystation.controller.Configuration;
 import io.waystation.controller.ControllerState;
 import io.waystation.controller.VoterSet;
+import io.waystation.internal.route.ClientZones;
 import io.waystation.management.core.metadata.NodeMetadata;
 import io.waystation.management.core.state.ManualController;
-import io.waystation.spi.route.ClientZones;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

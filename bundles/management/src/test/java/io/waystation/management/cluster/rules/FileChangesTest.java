@@ -2,8 +2,8 @@ package io.waystation.management.cluster.rules;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.waystation.spi.settings.data.DataSetting;
-import io.waystation.spi.site.SiteConfiguration;
+import io.waystation.internal.settings.data.DataSetting;
+import io.waystation.internal.site.SiteConfiguration;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

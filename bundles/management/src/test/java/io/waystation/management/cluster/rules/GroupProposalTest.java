@@ -4,10 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
+import io.waystation.internal.settings.catalog.SettingsCatalog;
+import io.waystation.internal.settings.data.DataSetting;
+import io.waystation.internal.settings.data.DataSettings.ReplicaSettings;
 import io.waystation.spi.GroupName;
-import io.waystation.spi.settings.catalog.SettingsCatalog;
-import io.waystation.spi.settings.data.DataSetting;
-import io.waystation.spi.settings.data.DataSettings.ReplicaSettings;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -3,9 +3,9 @@ package io.waystation.management.core.audit;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.waystation.internal.access.ClientChange;
 import io.waystation.management.core.metadata.NodeMetadata;
 import io.waystation.management.core.state.H2Database;
-import io.waystation.spi.access.ClientChange;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

@@ -7,6 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.waystation.controller.GroupRecord;
 import io.waystation.controller.Registration;
+import io.waystation.internal.mastership.ReplicaIdentity;
+import io.waystation.internal.mastership.ReplicaReport;
+import io.waystation.internal.replication.ZonePolicy;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.cluster.Drain;
@@ -20,10 +23,7 @@ import io.waystation.spi.Term;
 import io.waystation.spi.mastership.Era;
 import io.waystation.spi.mastership.LogEnd;
 import io.waystation.spi.mastership.Reach;
-import io.waystation.spi.mastership.ReplicaIdentity;
-import io.waystation.spi.mastership.ReplicaReport;
 import io.waystation.spi.replication.GroupOptions.BelowMinimum;
-import io.waystation.spi.replication.ZonePolicy;
 import io.waystation.spi.text.Text;
 
 import org.junit.jupiter.api.Test;

@@ -5,11 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.waystation.controller.KeyValues;
+import io.waystation.internal.tls.CertificateIssuer;
+import io.waystation.internal.tls.Pem;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.spi.text.Text;
-import io.waystation.spi.tls.CertificateIssuer;
-import io.waystation.spi.tls.Pem;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

@@ -4,15 +4,15 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.waystation.internal.route.PublishedAddress;
+import io.waystation.internal.topology.GroupDefinition;
+import io.waystation.internal.topology.NodeInfo;
+import io.waystation.internal.topology.Topology;
 import io.waystation.management.ManagementException;
 import io.waystation.management.cluster.plugin.NodePort;
 import io.waystation.management.lifecycle.balancer.BalancerLayout.OtherSite;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
-import io.waystation.spi.route.PublishedAddress;
-import io.waystation.spi.topology.GroupDefinition;
-import io.waystation.spi.topology.NodeInfo;
-import io.waystation.spi.topology.Topology;
 
 import org.junit.jupiter.api.Test;
 

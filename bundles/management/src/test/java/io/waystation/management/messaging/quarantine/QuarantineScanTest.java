@@ -2,9 +2,9 @@ package io.waystation.management.messaging.quarantine;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.waystation.internal.replication.KeptMessage;
+import io.waystation.internal.replication.KeptMessage.Kind;
 import io.waystation.spi.Term;
-import io.waystation.spi.replication.KeptMessage;
-import io.waystation.spi.replication.KeptMessage.Kind;
 
 import org.junit.jupiter.api.Test;
 

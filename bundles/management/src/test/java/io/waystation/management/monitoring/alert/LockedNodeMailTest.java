@@ -9,13 +9,13 @@ import com.icegreen.greenmail.util.GreenMail;
 import com.icegreen.greenmail.util.ServerSetup;
 
 import io.waystation.controller.KeyValues;
+import io.waystation.internal.secret.KeyRing;
+import io.waystation.internal.secret.SecretsKey;
 import io.waystation.management.ManagementException;
 import io.waystation.management.core.state.SecretCipher;
 import io.waystation.management.core.state.SecretView;
 import io.waystation.management.core.state.Setting;
 import io.waystation.spi.cluster.FeatureLevel;
-import io.waystation.spi.secret.KeyRing;
-import io.waystation.spi.secret.SecretsKey;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;

@@ -2,9 +2,9 @@ package io.waystation.management.monitoring.metrics;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.waystation.internal.site.DisasterRecovery.Lag;
+import io.waystation.internal.site.DisasterRecovery.LinkState;
 import io.waystation.spi.GroupName;
-import io.waystation.spi.site.DisasterRecovery.Lag;
-import io.waystation.spi.site.DisasterRecovery.LinkState;
 
 import org.junit.jupiter.api.Test;
 

@@ -2,7 +2,7 @@ package io.waystation.management.recovery.backup;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.waystation.spi.store.BackupSummary;
+import io.waystation.internal.store.BackupSummary;
 import io.waystation.spi.text.Text;
 
 import org.junit.jupiter.api.Test;

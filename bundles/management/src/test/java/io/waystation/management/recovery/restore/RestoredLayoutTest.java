@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.waystation.internal.topology.NodeInfo;
 import io.waystation.spi.NodeId;
-import io.waystation.spi.topology.NodeInfo;
 
 import org.junit.jupiter.api.Test;
 

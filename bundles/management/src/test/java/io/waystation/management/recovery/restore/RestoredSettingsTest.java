@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.waystation.internal.store.BackupSettings;
 import io.waystation.management.recovery.transfer.ClusterState;
 import io.waystation.spi.cluster.ClusterFeatures;
-import io.waystation.spi.store.BackupSettings;
 import io.waystation.spi.text.Text;
 
 import org.junit.jupiter.api.Test;

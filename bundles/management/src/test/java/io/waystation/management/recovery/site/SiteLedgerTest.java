@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.waystation.internal.site.SiteConfiguration;
 import io.waystation.management.core.merge.SiteJson;
-import io.waystation.spi.site.SiteConfiguration;
 
 import org.junit.jupiter.api.Test;
 

@@ -2,9 +2,9 @@ package io.waystation.management.recovery.site;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.waystation.internal.site.SiteKeys;
+import io.waystation.internal.tls.CertificateIssuer;
 import io.waystation.management.core.merge.SiteJson;
-import io.waystation.spi.site.SiteKeys;
-import io.waystation.spi.tls.CertificateIssuer;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.waystation.internal.store.BackupSettings;
 import io.waystation.spi.WaystationException;
-import io.waystation.spi.store.BackupSettings;
 
 import org.junit.jupiter.api.Test;
 

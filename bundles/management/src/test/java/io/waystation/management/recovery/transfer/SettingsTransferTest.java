@@ -7,6 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.waystation.controller.KeyValues;
 import io.waystation.controller.compat.SharedLimits;
+import io.waystation.internal.site.SiteConfiguration;
+import io.waystation.internal.store.BackupSettings;
+import io.waystation.internal.store.RestoredGroup;
 import io.waystation.management.Change;
 import io.waystation.management.core.metadata.NodeMetadata;
 import io.waystation.management.core.state.KeyValueCache;
@@ -16,9 +19,6 @@ import io.waystation.spi.WaystationException;
 import io.waystation.spi.cluster.ClusterFeatures;
 import io.waystation.spi.cluster.ClusterId;
 import io.waystation.spi.cluster.FeatureLevel;
-import io.waystation.spi.site.SiteConfiguration;
-import io.waystation.spi.store.BackupSettings;
-import io.waystation.spi.store.RestoredGroup;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;

@@ -3,12 +3,12 @@ package io.waystation.management.recovery.transfer;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.waystation.controller.DocumentType;
+import io.waystation.internal.site.SiteConfiguration;
 import io.waystation.management.core.metadata.NodeMetadata;
 import io.waystation.management.security.acl.ClientUsers;
 import io.waystation.spi.cluster.ClusterFeatures;
 import io.waystation.spi.cluster.ClusterId;
 import io.waystation.spi.cluster.FeatureLevel;
-import io.waystation.spi.site.SiteConfiguration;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;

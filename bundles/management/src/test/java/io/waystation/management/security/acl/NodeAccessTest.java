@@ -8,17 +8,17 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.waystation.controller.ControllerState;
 import io.waystation.controller.KeyValues;
+import io.waystation.internal.access.AccessRules;
+import io.waystation.internal.access.RateLimit;
+import io.waystation.internal.file.DurableFiles;
+import io.waystation.internal.store.BackupSettings;
 import io.waystation.launcherapi.PendingSetup;
 import io.waystation.launcherapi.PendingSetup.Protection;
 import io.waystation.management.ManagementException;
 import io.waystation.management.core.metadata.NodeMetadata;
 import io.waystation.management.core.state.ManualController;
 import io.waystation.management.core.state.SecretCipher;
-import io.waystation.spi.access.AccessRules;
-import io.waystation.spi.access.RateLimit;
 import io.waystation.spi.cluster.ClusterFeatures;
-import io.waystation.spi.file.DurableFiles;
-import io.waystation.spi.store.BackupSettings;
 import io.waystation.wire.Credentials;
 
 import org.jspecify.annotations.Nullable;

@@ -6,6 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.waystation.controller.KeyValues;
+import io.waystation.internal.access.ClientAccess;
+import io.waystation.internal.file.DurableFiles;
+import io.waystation.internal.site.SharedSettings;
+import io.waystation.internal.site.SiteConfiguration;
+import io.waystation.internal.store.BackupSettings;
 import io.waystation.management.core.metadata.NodeMetadata;
 import io.waystation.management.core.state.H2Database;
 import io.waystation.management.core.state.KeyValueCache;
@@ -13,14 +18,9 @@ import io.waystation.management.core.state.ManualController;
 import io.waystation.management.core.state.SecretCipher;
 import io.waystation.management.recovery.transfer.MirroredSections;
 import io.waystation.management.recovery.transfer.SiteSettings;
-import io.waystation.spi.access.ClientAccess;
 import io.waystation.spi.alarm.ReplicaAlarm;
 import io.waystation.spi.cluster.ClusterFeatures;
 import io.waystation.spi.cluster.FeatureLevel;
-import io.waystation.spi.file.DurableFiles;
-import io.waystation.spi.site.SharedSettings;
-import io.waystation.spi.site.SiteConfiguration;
-import io.waystation.spi.store.BackupSettings;
 
 import jdk.jfr.Recording;
 import jdk.jfr.consumer.RecordedEvent;

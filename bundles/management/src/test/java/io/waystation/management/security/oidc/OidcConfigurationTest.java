@@ -11,6 +11,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.waystation.controller.KeyValues;
+import io.waystation.internal.tls.CertificateIssuer;
+import io.waystation.internal.tls.Pem;
 import io.waystation.management.Action;
 import io.waystation.management.ActionContext;
 import io.waystation.management.Change;
@@ -24,8 +26,6 @@ import io.waystation.management.security.oidc.TestProvider.Response;
 import io.waystation.spi.cluster.ClusterFeatures;
 import io.waystation.spi.cluster.ClusterId;
 import io.waystation.spi.cluster.FeatureLevel;
-import io.waystation.spi.tls.CertificateIssuer;
-import io.waystation.spi.tls.Pem;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

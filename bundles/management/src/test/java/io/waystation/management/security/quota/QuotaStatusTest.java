@@ -2,9 +2,9 @@ package io.waystation.management.security.quota;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.waystation.internal.status.RateLimitCounts;
 import io.waystation.management.core.connect.ReplicaFacts;
 import io.waystation.management.security.quota.QuotaStatus.State;
-import io.waystation.spi.status.RateLimitCounts;
 
 import org.junit.jupiter.api.Test;
 

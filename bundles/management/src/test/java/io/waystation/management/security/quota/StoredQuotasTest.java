@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.waystation.controller.KeyValues;
+import io.waystation.internal.access.RateLimit;
 import io.waystation.management.ManagementException;
 import io.waystation.management.security.quota.Quota.Kind;
-import io.waystation.spi.access.RateLimit;
 
 import org.junit.jupiter.api.Test;
 

@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.waystation.controller.KeyValues;
+import io.waystation.internal.secret.KeyRing;
+import io.waystation.internal.secret.SecretsKey;
 import io.waystation.management.ManagementException;
 import io.waystation.management.core.state.SecretCipher;
 import io.waystation.management.core.state.SecretEntries;
@@ -14,8 +16,6 @@ import io.waystation.management.core.state.Setting;
 import io.waystation.management.core.state.ValueFile;
 import io.waystation.spi.cluster.ClusterFeatures;
 import io.waystation.spi.cluster.FeatureLevel;
-import io.waystation.spi.secret.KeyRing;
-import io.waystation.spi.secret.SecretsKey;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

@@ -3,12 +3,12 @@ package io.waystation.management.security.syslog;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.waystation.internal.tls.CertificateIssuer;
+import io.waystation.internal.tls.Pem;
+import io.waystation.internal.tls.TlsContexts;
+import io.waystation.internal.tls.TlsIdentity;
 import io.waystation.management.TestReport;
 import io.waystation.management.core.outbound.Outbound;
-import io.waystation.spi.tls.CertificateIssuer;
-import io.waystation.spi.tls.Pem;
-import io.waystation.spi.tls.TlsContexts;
-import io.waystation.spi.tls.TlsIdentity;
 
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;

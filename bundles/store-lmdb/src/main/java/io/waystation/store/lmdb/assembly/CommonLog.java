@@ -1,9 +1,9 @@
 package io.waystation.store.lmdb.assembly;
 
+import io.waystation.internal.store.SnapshotLog;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.log.BatchRecord;
 import io.waystation.spi.log.LogFrame;
-import io.waystation.spi.store.SnapshotLog;
 import io.waystation.store.lmdb.env.Directories;
 import io.waystation.store.lmdb.segment.SegmentFile;
 import io.waystation.store.lmdb.segment.SegmentRow;

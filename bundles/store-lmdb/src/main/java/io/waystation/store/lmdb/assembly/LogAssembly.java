@@ -1,5 +1,8 @@
 package io.waystation.store.lmdb.assembly;
 
+import io.waystation.internal.store.SnapshotAssembly;
+import io.waystation.internal.store.SnapshotLog;
+import io.waystation.internal.store.StoreScrub;
 import io.waystation.spi.Check;
 import io.waystation.spi.Term;
 import io.waystation.spi.WaystationException;
@@ -7,9 +10,6 @@ import io.waystation.spi.WaystationException.Category;
 import io.waystation.spi.log.BatchRecord;
 import io.waystation.spi.log.FrameKind;
 import io.waystation.spi.log.LogFrame;
-import io.waystation.spi.store.SnapshotAssembly;
-import io.waystation.spi.store.SnapshotLog;
-import io.waystation.spi.store.StoreScrub;
 import io.waystation.store.lmdb.env.StoreHealth;
 import io.waystation.store.lmdb.segment.Segment;
 import io.waystation.store.lmdb.segment.SegmentFile;

@@ -1,11 +1,11 @@
 package io.waystation.store.lmdb.assembly;
 
+import io.waystation.internal.store.SnapshotLog;
 import io.waystation.spi.Check;
 import io.waystation.spi.log.BatchRecord;
 import io.waystation.spi.log.EntryKind;
 import io.waystation.spi.log.FrameKind;
 import io.waystation.spi.log.LogFrame;
-import io.waystation.spi.store.SnapshotLog;
 import io.waystation.store.lmdb.env.StoreHealth;
 import io.waystation.store.lmdb.index.MessageIndexes;
 import io.waystation.store.lmdb.segment.FrameSource;

@@ -1,6 +1,6 @@
 package io.waystation.store.lmdb.assembly;
 
-import io.waystation.spi.store.SnapshotLog;
+import io.waystation.internal.store.SnapshotLog;
 
 import java.util.HashMap;
 import java.util.List;

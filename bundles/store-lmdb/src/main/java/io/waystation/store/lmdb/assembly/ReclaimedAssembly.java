@@ -1,11 +1,11 @@
 package io.waystation.store.lmdb.assembly;
 
+import io.waystation.internal.store.SnapshotLog;
+import io.waystation.internal.store.SnapshotLog.Range;
+import io.waystation.internal.store.StoreScrub;
 import io.waystation.spi.Check;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.log.BatchRecord;
-import io.waystation.spi.store.SnapshotLog;
-import io.waystation.spi.store.SnapshotLog.Range;
-import io.waystation.spi.store.StoreScrub;
 import io.waystation.store.lmdb.env.Directories;
 import io.waystation.store.lmdb.segment.Segment;
 import io.waystation.store.lmdb.segment.SegmentFile;

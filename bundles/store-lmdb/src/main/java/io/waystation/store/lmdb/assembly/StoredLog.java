@@ -1,10 +1,10 @@
 package io.waystation.store.lmdb.assembly;
 
+import io.waystation.internal.store.SnapshotLog;
 import io.waystation.spi.Check;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
 import io.waystation.spi.log.FrameKind;
-import io.waystation.spi.store.SnapshotLog;
 import io.waystation.store.lmdb.env.Directories;
 import io.waystation.store.lmdb.segment.SegmentFile;
 import io.waystation.store.lmdb.segment.SegmentRow;

@@ -1,14 +1,14 @@
 package io.waystation.store.lmdb.backup;
 
+import io.waystation.internal.file.DurableFiles;
+import io.waystation.internal.store.BackupOrigin;
+import io.waystation.internal.store.BackupParts;
+import io.waystation.internal.store.BackupProgress;
+import io.waystation.internal.store.RestoreLog;
 import io.waystation.spi.Check;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
-import io.waystation.spi.file.DurableFiles;
 import io.waystation.spi.log.LogFrame;
-import io.waystation.spi.store.BackupOrigin;
-import io.waystation.spi.store.BackupParts;
-import io.waystation.spi.store.BackupProgress;
-import io.waystation.spi.store.RestoreLog;
 import io.waystation.spi.text.Text;
 import io.waystation.store.lmdb.env.Directories;
 

@@ -1,7 +1,7 @@
 package io.waystation.store.lmdb.backup;
 
+import io.waystation.internal.store.BackupOrigin;
 import io.waystation.spi.Check;
-import io.waystation.spi.store.BackupOrigin;
 import io.waystation.store.lmdb.segment.Segment;
 
 import org.jspecify.annotations.Nullable;

@@ -1,13 +1,13 @@
 package io.waystation.store.lmdb.backup;
 
+import io.waystation.internal.cluster.FormatVersion;
+import io.waystation.internal.file.DurableFiles;
+import io.waystation.internal.store.BackupAttachments;
+import io.waystation.internal.store.BackupSettings;
 import io.waystation.spi.Check;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
-import io.waystation.spi.cluster.FormatVersion;
-import io.waystation.spi.file.DurableFiles;
-import io.waystation.spi.store.BackupAttachments;
-import io.waystation.spi.store.BackupSettings;
 import io.waystation.spi.text.Text;
 import io.waystation.store.lmdb.env.Directories;
 

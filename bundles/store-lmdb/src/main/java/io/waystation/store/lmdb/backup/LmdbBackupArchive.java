@@ -1,20 +1,20 @@
 package io.waystation.store.lmdb.backup;
 
+import io.waystation.internal.file.DurableFiles;
+import io.waystation.internal.store.BackupArchive;
+import io.waystation.internal.store.BackupLog;
+import io.waystation.internal.store.BackupParts;
+import io.waystation.internal.store.BackupProgress;
+import io.waystation.internal.store.BackupRecords;
+import io.waystation.internal.store.BackupRestores;
+import io.waystation.internal.store.BackupSets;
+import io.waystation.internal.store.BackupSummary;
+import io.waystation.internal.store.StagedRestore;
+import io.waystation.internal.store.StoredBackup;
 import io.waystation.spi.Check;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
-import io.waystation.spi.file.DurableFiles;
-import io.waystation.spi.store.BackupArchive;
-import io.waystation.spi.store.BackupLog;
-import io.waystation.spi.store.BackupParts;
-import io.waystation.spi.store.BackupProgress;
-import io.waystation.spi.store.BackupRecords;
-import io.waystation.spi.store.BackupRestores;
-import io.waystation.spi.store.BackupSets;
-import io.waystation.spi.store.BackupSummary;
-import io.waystation.spi.store.StagedRestore;
-import io.waystation.spi.store.StoredBackup;
 
 import org.jspecify.annotations.Nullable;
 import org.osgi.service.component.annotations.Component;

@@ -1,5 +1,6 @@
 package io.waystation.store.lmdb.backup;
 
+import io.waystation.internal.store.RestoreLog;
 import io.waystation.spi.Term;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
@@ -8,7 +9,6 @@ import io.waystation.spi.log.EntryKind;
 import io.waystation.spi.log.FrameKind;
 import io.waystation.spi.log.LogFrame;
 import io.waystation.spi.log.MessageLog;
-import io.waystation.spi.store.RestoreLog;
 
 import java.io.IOException;
 import java.nio.file.Files;

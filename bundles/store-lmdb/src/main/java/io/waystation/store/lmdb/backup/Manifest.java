@@ -1,12 +1,12 @@
 package io.waystation.store.lmdb.backup;
 
+import io.waystation.internal.cluster.FormatVersion;
+import io.waystation.internal.store.BackupOrigin;
 import io.waystation.spi.Check;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
-import io.waystation.spi.cluster.FormatVersion;
-import io.waystation.spi.store.BackupOrigin;
 
 import java.time.Instant;
 import java.time.format.DateTimeParseException;

@@ -1,8 +1,8 @@
 package io.waystation.store.lmdb.backup;
 
+import io.waystation.internal.file.DurableFiles;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
-import io.waystation.spi.file.DurableFiles;
 import io.waystation.spi.text.Text;
 
 import java.io.IOException;

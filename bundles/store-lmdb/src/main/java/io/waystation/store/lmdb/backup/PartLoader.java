@@ -1,8 +1,8 @@
 package io.waystation.store.lmdb.backup;
 
+import io.waystation.internal.store.BackupParts;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
-import io.waystation.spi.store.BackupParts;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,12 +1,12 @@
 package io.waystation.store.lmdb.backup;
 
+import io.waystation.internal.store.RestoreLog;
 import io.waystation.spi.Check;
 import io.waystation.spi.Term;
 import io.waystation.spi.log.BatchBuilder;
 import io.waystation.spi.log.BatchRecord;
 import io.waystation.spi.log.FrameKind;
 import io.waystation.spi.log.LogFrame;
-import io.waystation.spi.store.RestoreLog;
 import io.waystation.store.lmdb.env.Directories;
 import io.waystation.store.lmdb.segment.SegmentRow;
 import io.waystation.store.lmdb.segment.StoredEnd;

@@ -1,10 +1,10 @@
 package io.waystation.store.lmdb.backup;
 
+import io.waystation.internal.store.BackupRecords;
+import io.waystation.internal.store.StateTable;
 import io.waystation.spi.log.BatchRecord;
 import io.waystation.spi.log.FrameKind;
 import io.waystation.spi.log.MessageEntry;
-import io.waystation.spi.store.BackupRecords;
-import io.waystation.spi.store.StateTable;
 import io.waystation.store.lmdb.index.FirstOffsets;
 import io.waystation.store.lmdb.state.StateMeta;
 

@@ -1,13 +1,13 @@
 package io.waystation.store.lmdb.backup;
 
+import io.waystation.internal.store.BackupLog;
+import io.waystation.internal.store.StateTable;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
 import io.waystation.spi.log.BatchRecord;
 import io.waystation.spi.log.EntryKind;
 import io.waystation.spi.log.LogFrame;
 import io.waystation.spi.log.MessageEntry;
-import io.waystation.spi.store.BackupLog;
-import io.waystation.spi.store.StateTable;
 import io.waystation.store.lmdb.env.Directories;
 import io.waystation.store.lmdb.index.FirstOffsets;
 import io.waystation.store.lmdb.segment.ReadOnlySegment;

@@ -1,8 +1,8 @@
 package io.waystation.store.lmdb.env;
 
+import io.waystation.internal.file.DurableFiles;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
-import io.waystation.spi.file.DurableFiles;
 
 import java.io.IOException;
 import java.nio.file.Files;

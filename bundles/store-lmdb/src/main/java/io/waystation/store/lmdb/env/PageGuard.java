@@ -1,7 +1,7 @@
 package io.waystation.store.lmdb.env;
 
-import io.waystation.spi.store.StoreDamagedException;
-import io.waystation.spi.store.StoreScrub;
+import io.waystation.internal.store.StoreDamagedException;
+import io.waystation.internal.store.StoreScrub;
 import io.waystation.store.lmdb.env.LmdbFile.Meta;
 import io.waystation.store.lmdb.env.PageDamage.Move;
 

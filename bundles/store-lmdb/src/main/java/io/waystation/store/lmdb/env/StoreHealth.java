@@ -1,10 +1,10 @@
 package io.waystation.store.lmdb.env;
 
+import io.waystation.internal.file.DurableFiles;
+import io.waystation.internal.store.StoreDamage;
+import io.waystation.internal.store.StoreDamagedException;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
-import io.waystation.spi.file.DurableFiles;
-import io.waystation.spi.store.StoreDamage;
-import io.waystation.spi.store.StoreDamagedException;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

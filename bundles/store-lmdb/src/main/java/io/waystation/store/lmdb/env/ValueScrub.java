@@ -1,6 +1,6 @@
 package io.waystation.store.lmdb.env;
 
-import io.waystation.spi.store.StoreScrub;
+import io.waystation.internal.store.StoreScrub;
 
 import java.nio.ByteBuffer;
 

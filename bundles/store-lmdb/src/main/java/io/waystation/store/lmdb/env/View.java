@@ -1,8 +1,8 @@
 package io.waystation.store.lmdb.env;
 
+import io.waystation.internal.store.StoreDamagedException;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
-import io.waystation.spi.store.StoreDamagedException;
 import io.waystation.store.lmdb.env.PageDamage.Move;
 
 import org.lmdbjava.Cursor;

@@ -1,6 +1,6 @@
 package io.waystation.store.lmdb.index;
 
-import io.waystation.spi.store.StateTable;
+import io.waystation.internal.store.StateTable;
 
 import org.jspecify.annotations.Nullable;
 

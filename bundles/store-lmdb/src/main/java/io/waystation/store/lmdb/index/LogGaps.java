@@ -1,7 +1,7 @@
 package io.waystation.store.lmdb.index;
 
-import io.waystation.spi.store.StateChanges;
-import io.waystation.spi.store.StateTable;
+import io.waystation.internal.store.StateChanges;
+import io.waystation.internal.store.StateTable;
 
 import java.nio.ByteBuffer;
 import java.util.Arrays;

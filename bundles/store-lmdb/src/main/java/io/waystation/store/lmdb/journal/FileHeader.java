@@ -1,7 +1,7 @@
 package io.waystation.store.lmdb.journal;
 
+import io.waystation.internal.cluster.FormatVersion;
 import io.waystation.spi.WaystationException.Category;
-import io.waystation.spi.cluster.FormatVersion;
 
 import org.jspecify.annotations.Nullable;
 

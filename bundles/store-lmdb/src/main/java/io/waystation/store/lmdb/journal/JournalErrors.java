@@ -1,8 +1,8 @@
 package io.waystation.store.lmdb.journal;
 
+import io.waystation.internal.store.StoreDamagedException;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
-import io.waystation.spi.store.StoreDamagedException;
 
 import java.io.IOException;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package io.waystation.store.lmdb.reclaim;
 
+import io.waystation.internal.store.PinLists;
 import io.waystation.spi.Check;
-import io.waystation.spi.store.PinLists;
 import io.waystation.store.lmdb.state.DurableState;
 
 import java.nio.ByteBuffer;

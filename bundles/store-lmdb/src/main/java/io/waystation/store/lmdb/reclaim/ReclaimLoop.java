@@ -1,8 +1,8 @@
 package io.waystation.store.lmdb.reclaim;
 
+import io.waystation.internal.store.ReclaimStatus;
+import io.waystation.internal.store.StoreDamagedException;
 import io.waystation.spi.WaystationException;
-import io.waystation.spi.store.ReclaimStatus;
-import io.waystation.spi.store.StoreDamagedException;
 import io.waystation.store.lmdb.env.LmdbErrors;
 import io.waystation.store.lmdb.segment.Segment;
 import io.waystation.store.lmdb.segment.SegmentRow;

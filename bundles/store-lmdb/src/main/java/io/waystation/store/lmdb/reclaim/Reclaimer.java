@@ -1,7 +1,7 @@
 package io.waystation.store.lmdb.reclaim;
 
-import io.waystation.spi.store.PinLists;
-import io.waystation.spi.store.ReclaimStatus;
+import io.waystation.internal.store.PinLists;
+import io.waystation.internal.store.ReclaimStatus;
 import io.waystation.store.lmdb.segment.Segment;
 import io.waystation.store.lmdb.segment.SegmentRow;
 import io.waystation.store.lmdb.segment.Segments;

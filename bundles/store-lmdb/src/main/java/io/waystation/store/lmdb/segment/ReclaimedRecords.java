@@ -1,7 +1,7 @@
 package io.waystation.store.lmdb.segment;
 
+import io.waystation.internal.store.StoreDamagedException;
 import io.waystation.spi.log.BatchRecord;
-import io.waystation.spi.store.StoreDamagedException;
 
 import java.util.List;
 import java.util.function.Predicate;
@@ -18,7 +18,7 @@ public final class ReclaimedRecords {
         this.visitor = visitor;
     }
 
-    /** Implements {@link io.waystation.spi.store.GroupStore#visitReclaimed}. */
+    /** Implements {@link io.waystation.internal.store.GroupStore#visitReclaimed}. */
     public static long visit(Segments segments, long from, Predicate<BatchRecord> visitor) {
         ReclaimedRecords pass =
                 new ReclaimedRecords(

@@ -1,9 +1,9 @@
 package io.waystation.store.lmdb.segment;
 
+import io.waystation.internal.store.StoreDamagedException;
+import io.waystation.internal.store.StoreScrub;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
-import io.waystation.spi.store.StoreDamagedException;
-import io.waystation.spi.store.StoreScrub;
 import io.waystation.store.lmdb.env.Directories;
 import io.waystation.store.lmdb.env.Environment;
 import io.waystation.store.lmdb.env.PageGuard;

@@ -1,7 +1,7 @@
 package io.waystation.store.lmdb.segment;
 
+import io.waystation.internal.store.StoreDamagedException;
 import io.waystation.spi.WaystationException.Category;
-import io.waystation.spi.store.StoreDamagedException;
 import io.waystation.store.lmdb.env.Directories;
 import io.waystation.store.lmdb.env.StoreHealth;
 

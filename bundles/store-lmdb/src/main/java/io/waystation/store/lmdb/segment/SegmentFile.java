@@ -1,5 +1,7 @@
 package io.waystation.store.lmdb.segment;
 
+import io.waystation.internal.store.SnapshotLog;
+import io.waystation.internal.store.StoreScrub;
 import io.waystation.spi.Term;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
@@ -8,8 +10,6 @@ import io.waystation.spi.log.EntryKind;
 import io.waystation.spi.log.FrameKind;
 import io.waystation.spi.log.LogFrame;
 import io.waystation.spi.log.MessageEntry;
-import io.waystation.spi.store.SnapshotLog;
-import io.waystation.spi.store.StoreScrub;
 import io.waystation.store.lmdb.env.Directories;
 import io.waystation.store.lmdb.env.StoreHealth;
 

@@ -1,8 +1,8 @@
 package io.waystation.store.lmdb.segment;
 
+import io.waystation.internal.cluster.FormatVersion;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
-import io.waystation.spi.cluster.FormatVersion;
 import io.waystation.store.lmdb.env.CheckedValue;
 import io.waystation.store.lmdb.env.View;
 import io.waystation.store.lmdb.env.WriteTxn;

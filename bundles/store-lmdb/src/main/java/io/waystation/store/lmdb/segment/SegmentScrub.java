@@ -1,9 +1,9 @@
 package io.waystation.store.lmdb.segment;
 
+import io.waystation.internal.store.StoreScrub;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.log.BatchRecord;
 import io.waystation.spi.log.LogFrame;
-import io.waystation.spi.store.StoreScrub;
 import io.waystation.store.lmdb.env.ValueScrub;
 
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,6 @@
 package io.waystation.store.lmdb.size;
 
-import io.waystation.spi.store.QueueIndex;
+import io.waystation.internal.store.QueueIndex;
 
 import org.jspecify.annotations.Nullable;
 

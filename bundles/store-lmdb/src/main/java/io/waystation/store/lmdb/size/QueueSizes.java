@@ -1,6 +1,6 @@
 package io.waystation.store.lmdb.size;
 
-import io.waystation.spi.store.QueueIndex;
+import io.waystation.internal.store.QueueIndex;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -1,7 +1,7 @@
 package io.waystation.store.lmdb.size;
 
+import io.waystation.internal.file.DurableFiles;
 import io.waystation.spi.WaystationException;
-import io.waystation.spi.file.DurableFiles;
 import io.waystation.store.lmdb.env.CheckedValue;
 
 import org.slf4j.Logger;

@@ -1,7 +1,7 @@
 package io.waystation.store.lmdb.state;
 
-import io.waystation.spi.store.StateChanges;
-import io.waystation.spi.store.StateTable;
+import io.waystation.internal.store.StateChanges;
+import io.waystation.internal.store.StateTable;
 import io.waystation.store.lmdb.env.CheckedValue;
 import io.waystation.store.lmdb.env.ReadView;
 import io.waystation.store.lmdb.index.StoreProgress;

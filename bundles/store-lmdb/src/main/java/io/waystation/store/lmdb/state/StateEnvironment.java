@@ -1,10 +1,10 @@
 package io.waystation.store.lmdb.state;
 
+import io.waystation.internal.file.DurableFiles;
+import io.waystation.internal.store.StoreScrub;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
-import io.waystation.spi.file.DurableFiles;
 import io.waystation.spi.log.MessageEntry;
-import io.waystation.spi.store.StoreScrub;
 import io.waystation.store.lmdb.env.CheckedValue;
 import io.waystation.store.lmdb.env.Directories;
 import io.waystation.store.lmdb.env.Environment;

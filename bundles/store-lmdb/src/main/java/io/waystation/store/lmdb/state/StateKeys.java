@@ -1,7 +1,7 @@
 package io.waystation.store.lmdb.state;
 
+import io.waystation.internal.store.StateChanges;
 import io.waystation.spi.Check;
-import io.waystation.spi.store.StateChanges;
 
 import java.nio.ByteBuffer;
 import java.util.Arrays;

@@ -4,10 +4,10 @@ import com.vaadin.flow.component.html.H3;
 import com.vaadin.flow.component.html.Paragraph;
 import com.vaadin.flow.router.Route;
 
+import io.waystation.internal.tls.Pem;
 import io.waystation.management.core.outbound.OutboundSettings;
 import io.waystation.management.core.outbound.OutboundSettings.OutboundStatus;
 import io.waystation.management.service.Operator;
-import io.waystation.spi.tls.Pem;
 import io.waystation.webapp.ui.DataGrid;
 import io.waystation.webapp.ui.Formats;
 import io.waystation.webapp.ui.LiveView;

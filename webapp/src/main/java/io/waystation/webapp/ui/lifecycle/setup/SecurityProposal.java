@@ -4,13 +4,13 @@ import com.vaadin.flow.component.checkbox.Checkbox;
 import com.vaadin.flow.component.html.Pre;
 import com.vaadin.flow.component.orderedlayout.VerticalLayout;
 
+import io.waystation.internal.tls.TlsPolicy;
 import io.waystation.management.lifecycle.setup.AccessSetup;
 import io.waystation.management.lifecycle.setup.NodeChoice;
 import io.waystation.management.security.acl.AccessChoice;
 import io.waystation.management.security.acl.ClientUsers;
 import io.waystation.management.security.tls.TlsActions;
 import io.waystation.management.service.Operator;
-import io.waystation.spi.tls.TlsPolicy;
 import io.waystation.webapp.ui.CopyButton;
 
 import java.util.UUID;

@@ -2,12 +2,12 @@ package io.waystation.launcher.cli.lifecycle.setup;
 
 import io.waystation.apiclient.ApiClient;
 import io.waystation.apiclient.ApiException;
+import io.waystation.internal.file.DurableFiles;
 import io.waystation.launcher.cli.LocalApi;
 import io.waystation.launcher.config.SettingVariables;
 import io.waystation.launcher.config.SettingsFile;
 import io.waystation.launcher.home.Home;
 import io.waystation.launcher.home.StartException;
-import io.waystation.spi.file.DurableFiles;
 
 import java.io.IOException;
 import java.nio.file.Files;

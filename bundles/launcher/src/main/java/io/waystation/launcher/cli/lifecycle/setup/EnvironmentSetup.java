@@ -1,5 +1,7 @@
 package io.waystation.launcher.cli.lifecycle.setup;
 
+import io.waystation.internal.file.DurableFiles;
+import io.waystation.internal.tls.TlsPolicy;
 import io.waystation.launcher.config.SettingVariables;
 import io.waystation.launcher.config.SettingsEditor;
 import io.waystation.launcher.config.SettingsFile;
@@ -12,10 +14,8 @@ import io.waystation.launcher.node.NodeState;
 import io.waystation.launcher.node.SettingsGuard;
 import io.waystation.launcherapi.PendingSetup;
 import io.waystation.launcherapi.PendingSetup.Protection;
-import io.waystation.spi.file.DurableFiles;
 import io.waystation.spi.settings.SettingText;
 import io.waystation.spi.text.Text;
-import io.waystation.spi.tls.TlsPolicy;
 
 import org.jspecify.annotations.Nullable;
 

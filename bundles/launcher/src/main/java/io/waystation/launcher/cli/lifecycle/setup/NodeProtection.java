@@ -5,11 +5,11 @@ import com.fasterxml.jackson.databind.node.MissingNode;
 
 import io.waystation.apiclient.ApiClient;
 import io.waystation.apiclient.ApiException;
+import io.waystation.internal.access.ClientAccess;
+import io.waystation.internal.file.DurableFiles;
+import io.waystation.internal.tls.TlsPolicy;
 import io.waystation.launcher.config.SettingsFile;
 import io.waystation.launcher.home.Home;
-import io.waystation.spi.access.ClientAccess;
-import io.waystation.spi.file.DurableFiles;
-import io.waystation.spi.tls.TlsPolicy;
 import io.waystation.wire.Credentials;
 
 import org.jspecify.annotations.Nullable;

@@ -1,12 +1,12 @@
 package io.waystation.launcher.cli.lifecycle.setup;
 
+import io.waystation.internal.settings.catalog.SettingsCatalog;
 import io.waystation.launcher.config.SettingVariables;
 import io.waystation.launcher.config.SettingsFile;
 import io.waystation.launcher.home.ConfigurationException;
 import io.waystation.launcherapi.PendingSetup.Protection;
 import io.waystation.spi.settings.Setting;
 import io.waystation.spi.settings.SettingText;
-import io.waystation.spi.settings.catalog.SettingsCatalog;
 
 import java.util.ArrayList;
 import java.util.Collection;

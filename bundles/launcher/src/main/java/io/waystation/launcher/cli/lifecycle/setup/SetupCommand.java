@@ -1,5 +1,6 @@
 package io.waystation.launcher.cli.lifecycle.setup;
 
+import io.waystation.internal.file.DurableFiles;
 import io.waystation.launcher.cli.DurationIn;
 import io.waystation.launcher.cli.GlobalOptions;
 import io.waystation.launcher.config.SettingsFile;
@@ -8,7 +9,6 @@ import io.waystation.launcher.home.Home;
 import io.waystation.launcher.home.StartException;
 import io.waystation.launcherapi.PendingSetup;
 import io.waystation.launcherapi.PendingSetup.Protection;
-import io.waystation.spi.file.DurableFiles;
 
 import org.jspecify.annotations.Nullable;
 

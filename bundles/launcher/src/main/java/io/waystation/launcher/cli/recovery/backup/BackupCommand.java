@@ -5,6 +5,9 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 
 import io.waystation.apiclient.ApiClient;
+import io.waystation.internal.store.BackupOrigin;
+import io.waystation.internal.store.BackupSettings;
+import io.waystation.internal.store.BackupSource;
 import io.waystation.launcher.cli.CommandGroup;
 import io.waystation.launcher.cli.ConsoleCommand;
 import io.waystation.launcher.cli.OperationWait;
@@ -15,9 +18,6 @@ import io.waystation.launcher.home.ExitCode;
 import io.waystation.launcher.home.StartException;
 import io.waystation.launcher.node.Restore;
 import io.waystation.launcher.node.StoredBackups;
-import io.waystation.spi.store.BackupOrigin;
-import io.waystation.spi.store.BackupSettings;
-import io.waystation.spi.store.BackupSource;
 import io.waystation.store.lmdb.backup.Backup;
 
 import org.jspecify.annotations.Nullable;

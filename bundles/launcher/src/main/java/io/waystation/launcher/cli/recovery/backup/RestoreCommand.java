@@ -1,5 +1,11 @@
 package io.waystation.launcher.cli.recovery.backup;
 
+import io.waystation.internal.file.DurableFiles;
+import io.waystation.internal.file.Marker;
+import io.waystation.internal.store.BackupOrigin;
+import io.waystation.internal.store.BackupSettings;
+import io.waystation.internal.store.BackupSource;
+import io.waystation.internal.store.RestoredGroup;
 import io.waystation.launcher.cli.GlobalOptions;
 import io.waystation.launcher.cli.SettingOptions;
 import io.waystation.launcher.cli.Table;
@@ -13,12 +19,6 @@ import io.waystation.launcher.home.StartException;
 import io.waystation.launcher.node.DataOwner;
 import io.waystation.launcher.node.Restore;
 import io.waystation.launcher.node.StoredBackups;
-import io.waystation.spi.file.DurableFiles;
-import io.waystation.spi.file.Marker;
-import io.waystation.spi.store.BackupOrigin;
-import io.waystation.spi.store.BackupSettings;
-import io.waystation.spi.store.BackupSource;
-import io.waystation.spi.store.RestoredGroup;
 import io.waystation.store.lmdb.backup.Backup;
 
 import org.jspecify.annotations.Nullable;

@@ -1,14 +1,14 @@
 package io.waystation.launcher.cli.recovery.backup;
 
+import io.waystation.internal.store.BackupAttachments;
+import io.waystation.internal.store.BackupOrigin;
+import io.waystation.internal.store.BackupSource;
 import io.waystation.launcher.home.Logging;
 import io.waystation.launcher.home.StartException;
 import io.waystation.launcher.node.Restore;
 import io.waystation.launcher.node.ScratchDirectory;
 import io.waystation.launcher.node.StoredBackups;
 import io.waystation.launcher.text.ControlCharacters;
-import io.waystation.spi.store.BackupAttachments;
-import io.waystation.spi.store.BackupOrigin;
-import io.waystation.spi.store.BackupSource;
 
 import org.jspecify.annotations.Nullable;
 

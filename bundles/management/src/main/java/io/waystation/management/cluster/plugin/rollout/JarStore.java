@@ -1,5 +1,6 @@
 package io.waystation.management.cluster.plugin.rollout;
 
+import io.waystation.internal.file.DurableFiles;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.Rejection;
@@ -7,7 +8,6 @@ import io.waystation.management.cluster.plugin.PluginFile;
 import io.waystation.management.core.rpc.NodeCall;
 import io.waystation.management.core.rpc.NodeCalls;
 import io.waystation.management.core.state.Sha256;
-import io.waystation.spi.file.DurableFiles;
 
 import java.io.IOException;
 import java.io.InputStream;

@@ -2,6 +2,8 @@ package io.waystation.management.cluster.plugin.rollout;
 
 import io.waystation.controller.KeyValues;
 import io.waystation.controller.admin.MetadataSource.Subscription;
+import io.waystation.internal.alarm.NodeAlarmSource;
+import io.waystation.internal.transport.NodeTransport;
 import io.waystation.management.Change;
 import io.waystation.management.ManagementException;
 import io.waystation.management.cluster.plugin.InstalledPlugins;
@@ -15,10 +17,8 @@ import io.waystation.management.core.rpc.NodeCall;
 import io.waystation.management.core.rpc.NodeCalls;
 import io.waystation.management.core.state.Controller;
 import io.waystation.management.core.state.KeyValueCache;
-import io.waystation.spi.alarm.NodeAlarmSource;
 import io.waystation.spi.alarm.ReplicaAlarm;
 import io.waystation.spi.text.Text;
-import io.waystation.spi.transport.NodeTransport;
 
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.Bundle;

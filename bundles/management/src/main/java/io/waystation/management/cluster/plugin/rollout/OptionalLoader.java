@@ -1,12 +1,12 @@
 package io.waystation.management.cluster.plugin.rollout;
 
 import io.waystation.controller.KeyValues;
+import io.waystation.internal.env.BackgroundExecutor;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.cluster.plugin.InstalledPlugins;
 import io.waystation.management.core.state.KeyValueCache;
 import io.waystation.spi.alarm.ReplicaAlarm;
-import io.waystation.spi.env.BackgroundExecutor;
 import io.waystation.spi.text.Text;
 
 import org.osgi.framework.Bundle;

@@ -1,11 +1,11 @@
 package io.waystation.management.cluster.plugin.rollout;
 
+import io.waystation.internal.file.DurableFiles;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.cluster.plugin.InstalledPlugins;
 import io.waystation.management.cluster.plugin.rollout.PluginJournal.Trial;
 import io.waystation.spi.WaystationException;
-import io.waystation.spi.file.DurableFiles;
 import io.waystation.spi.text.Text;
 
 import org.slf4j.Logger;

@@ -1,9 +1,9 @@
 package io.waystation.management.cluster.plugin.rollout;
 
+import io.waystation.internal.file.DurableFiles;
 import io.waystation.management.ManagementException;
 import io.waystation.management.core.state.Sha256;
 import io.waystation.management.core.state.ValueFile;
-import io.waystation.spi.file.DurableFiles;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -1,6 +1,8 @@
 package io.waystation.management.cluster.plugin.rollout;
 
 import io.waystation.controller.admin.ControllerView;
+import io.waystation.internal.settings.catalog.StrategyName;
+import io.waystation.internal.topology.GroupDefinition;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.cluster.Polling;
@@ -8,8 +10,6 @@ import io.waystation.management.core.connect.BrokerGroup;
 import io.waystation.management.core.connect.GroupReader;
 import io.waystation.management.core.connect.Replica;
 import io.waystation.spi.GroupName;
-import io.waystation.spi.settings.catalog.StrategyName;
-import io.waystation.spi.topology.GroupDefinition;
 
 import java.time.Duration;
 import java.util.Collection;

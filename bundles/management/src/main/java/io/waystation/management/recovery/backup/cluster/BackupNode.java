@@ -1,6 +1,7 @@
 package io.waystation.management.recovery.backup.cluster;
 
 import io.waystation.controller.KeyValues;
+import io.waystation.internal.transport.NodeTransport;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.Rejection;
 import io.waystation.management.core.connect.BrokerGroup;
@@ -13,7 +14,6 @@ import io.waystation.management.recovery.backup.repository.BackupTarget;
 import io.waystation.management.recovery.backup.repository.Series;
 import io.waystation.management.recovery.transfer.Attachments;
 import io.waystation.spi.cluster.FeatureLevel;
-import io.waystation.spi.transport.NodeTransport;
 
 import java.nio.file.Path;
 import java.time.InstantSource;

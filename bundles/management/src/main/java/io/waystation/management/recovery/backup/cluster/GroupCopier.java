@@ -1,6 +1,8 @@
 package io.waystation.management.recovery.backup.cluster;
 
 import io.waystation.controller.KeyValues;
+import io.waystation.internal.store.BackupProgress;
+import io.waystation.internal.store.GroupBackups;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.Rejection;
@@ -9,8 +11,6 @@ import io.waystation.management.recovery.backup.repository.BackupRepository;
 import io.waystation.management.recovery.backup.repository.GroupCopy;
 import io.waystation.management.recovery.backup.repository.GroupUpload;
 import io.waystation.spi.GroupName;
-import io.waystation.spi.store.BackupProgress;
-import io.waystation.spi.store.GroupBackups;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

@@ -1,10 +1,10 @@
 package io.waystation.management.recovery.backup.cluster;
 
+import io.waystation.internal.site.DisasterRecovery;
+import io.waystation.internal.site.SiteConfiguration;
+import io.waystation.internal.site.SiteConfigurations;
 import io.waystation.management.Dynamic;
 import io.waystation.spi.GroupName;
-import io.waystation.spi.site.DisasterRecovery;
-import io.waystation.spi.site.SiteConfiguration;
-import io.waystation.spi.site.SiteConfigurations;
 
 import java.util.concurrent.TimeUnit;
 

@@ -1,11 +1,11 @@
 package io.waystation.management.recovery.backup.cluster;
 
+import io.waystation.internal.store.BackupSettings;
 import io.waystation.management.Default;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.core.state.KeyValueCache;
 import io.waystation.management.recovery.backup.repository.BackupTarget;
 import io.waystation.management.recovery.transfer.BackupPassphrase;
-import io.waystation.spi.store.BackupSettings;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,11 +1,11 @@
 package io.waystation.management.recovery.backup.cluster;
 
+import io.waystation.internal.store.GroupBackups;
 import io.waystation.management.core.connect.BrokerGroup;
 import io.waystation.management.core.connect.BrokerGroup.Knowledge;
 import io.waystation.management.core.connect.GroupReader;
 import io.waystation.management.core.connect.Replica;
 import io.waystation.management.core.state.LocalBroker;
-import io.waystation.spi.store.GroupBackups;
 
 import java.util.List;
 

@@ -1,6 +1,6 @@
 package io.waystation.management.recovery.backup.repository;
 
-import io.waystation.spi.store.BackupLog;
+import io.waystation.internal.store.BackupLog;
 import io.waystation.spi.text.Text;
 
 import java.util.List;

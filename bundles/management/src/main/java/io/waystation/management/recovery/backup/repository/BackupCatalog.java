@@ -1,20 +1,20 @@
 package io.waystation.management.recovery.backup.repository;
 
+import io.waystation.internal.store.BackupArchive;
+import io.waystation.internal.store.BackupAttachments;
+import io.waystation.internal.store.BackupLog;
+import io.waystation.internal.store.BackupOrigin;
+import io.waystation.internal.store.BackupParts;
+import io.waystation.internal.store.BackupProgress;
+import io.waystation.internal.store.BackupSettings;
+import io.waystation.internal.store.BackupSummary;
+import io.waystation.internal.store.StoredBackup;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.core.outbound.Outbound;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.WaystationException;
-import io.waystation.spi.store.BackupArchive;
-import io.waystation.spi.store.BackupAttachments;
-import io.waystation.spi.store.BackupLog;
-import io.waystation.spi.store.BackupOrigin;
-import io.waystation.spi.store.BackupParts;
-import io.waystation.spi.store.BackupProgress;
-import io.waystation.spi.store.BackupSettings;
-import io.waystation.spi.store.BackupSummary;
-import io.waystation.spi.store.StoredBackup;
 import io.waystation.spi.text.Text;
 
 import java.io.IOException;

@@ -1,11 +1,11 @@
 package io.waystation.management.recovery.backup.repository;
 
+import io.waystation.internal.store.BackupProgress;
+import io.waystation.internal.store.BackupSettings;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.Rejection;
 import io.waystation.management.core.outbound.Outbound;
-import io.waystation.spi.store.BackupProgress;
-import io.waystation.spi.store.BackupSettings;
 import io.waystation.spi.text.Text;
 
 import java.io.ByteArrayInputStream;

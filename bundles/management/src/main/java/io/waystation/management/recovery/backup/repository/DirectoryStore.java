@@ -1,8 +1,8 @@
 package io.waystation.management.recovery.backup.repository;
 
+import io.waystation.internal.file.DurableFiles;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
-import io.waystation.spi.file.DurableFiles;
 
 import java.io.IOException;
 import java.io.InputStream;

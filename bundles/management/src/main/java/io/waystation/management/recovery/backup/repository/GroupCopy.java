@@ -1,7 +1,7 @@
 package io.waystation.management.recovery.backup.repository;
 
+import io.waystation.internal.store.BackupLog;
 import io.waystation.spi.GroupName;
-import io.waystation.spi.store.BackupLog;
 
 import java.util.Objects;
 

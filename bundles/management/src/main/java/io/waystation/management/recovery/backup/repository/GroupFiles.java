@@ -1,7 +1,7 @@
 package io.waystation.management.recovery.backup.repository;
 
+import io.waystation.internal.store.BackupProgress;
 import io.waystation.management.ManagementException.Reason;
-import io.waystation.spi.store.BackupProgress;
 
 import java.io.IOException;
 import java.nio.channels.Channels;

@@ -1,9 +1,9 @@
 package io.waystation.management.recovery.backup.repository;
 
+import io.waystation.internal.store.BackupLog;
+import io.waystation.internal.store.BackupOrigin;
+import io.waystation.internal.store.BackupSink;
 import io.waystation.management.core.state.Sha256;
-import io.waystation.spi.store.BackupLog;
-import io.waystation.spi.store.BackupOrigin;
-import io.waystation.spi.store.BackupSink;
 
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,15 +1,15 @@
 package io.waystation.management.recovery.backup.repository;
 
+import io.waystation.internal.store.BackupArchive;
+import io.waystation.internal.store.BackupOrigin;
+import io.waystation.internal.store.BackupSettings;
+import io.waystation.internal.store.BackupSource;
+import io.waystation.internal.store.StoredBackup;
 import io.waystation.management.ManagementException;
 import io.waystation.management.core.outbound.Outbound;
 import io.waystation.management.core.outbound.OutboundRequest;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.WaystationException;
-import io.waystation.spi.store.BackupArchive;
-import io.waystation.spi.store.BackupOrigin;
-import io.waystation.spi.store.BackupSettings;
-import io.waystation.spi.store.BackupSource;
-import io.waystation.spi.store.StoredBackup;
 import io.waystation.spi.text.Text;
 
 import org.jspecify.annotations.Nullable;

@@ -3,8 +3,8 @@ package io.waystation.management.recovery.backup.repository;
 import com.google.crypto.tink.subtle.AesGcmHkdfStreaming;
 import com.google.crypto.tink.subtle.Hkdf;
 
+import io.waystation.internal.store.BackupSettings;
 import io.waystation.management.core.state.Sha256;
-import io.waystation.spi.store.BackupSettings;
 
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;

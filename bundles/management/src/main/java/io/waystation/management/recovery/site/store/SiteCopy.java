@@ -1,6 +1,6 @@
 package io.waystation.management.recovery.site.store;
 
-import io.waystation.spi.site.SiteConfiguration;
+import io.waystation.internal.site.SiteConfiguration;
 
 import org.jspecify.annotations.Nullable;
 

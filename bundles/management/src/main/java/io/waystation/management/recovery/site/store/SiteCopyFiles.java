@@ -1,14 +1,14 @@
 package io.waystation.management.recovery.site.store;
 
+import io.waystation.internal.secret.KeyRing;
+import io.waystation.internal.secret.SecretsKey;
+import io.waystation.internal.site.SiteConfiguration;
+import io.waystation.internal.site.SiteConfigurations;
 import io.waystation.management.ManagementException;
 import io.waystation.management.core.state.ValueFile;
 import io.waystation.spi.Check;
 import io.waystation.spi.WaystationException;
-import io.waystation.spi.secret.KeyRing;
-import io.waystation.spi.secret.SecretsKey;
 import io.waystation.spi.settings.SettingText;
-import io.waystation.spi.site.SiteConfiguration;
-import io.waystation.spi.site.SiteConfigurations;
 import io.waystation.spi.text.Text;
 
 import org.jspecify.annotations.Nullable;

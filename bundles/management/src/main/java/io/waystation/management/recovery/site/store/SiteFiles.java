@@ -1,10 +1,10 @@
 package io.waystation.management.recovery.site.store;
 
+import io.waystation.internal.site.SiteConfiguration;
+import io.waystation.internal.site.SiteKeys;
+import io.waystation.internal.tls.NodeTls;
+import io.waystation.internal.tls.TlsFiles;
 import io.waystation.spi.WaystationException;
-import io.waystation.spi.site.SiteConfiguration;
-import io.waystation.spi.site.SiteKeys;
-import io.waystation.spi.tls.NodeTls;
-import io.waystation.spi.tls.TlsFiles;
 
 import org.jspecify.annotations.Nullable;
 

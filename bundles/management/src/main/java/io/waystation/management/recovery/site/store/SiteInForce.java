@@ -1,11 +1,11 @@
 package io.waystation.management.recovery.site.store;
 
+import io.waystation.internal.site.SiteConfiguration;
 import io.waystation.management.ManagementException;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.cluster.ClusterFeatures;
 import io.waystation.spi.cluster.ClusterId;
 import io.waystation.spi.cluster.FeatureLevel;
-import io.waystation.spi.site.SiteConfiguration;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

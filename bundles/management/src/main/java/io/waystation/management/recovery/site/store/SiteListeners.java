@@ -1,7 +1,7 @@
 package io.waystation.management.recovery.site.store;
 
-import io.waystation.spi.site.SiteConfiguration;
-import io.waystation.spi.site.SiteConfigurations;
+import io.waystation.internal.site.SiteConfiguration;
+import io.waystation.internal.site.SiteConfigurations;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

@@ -4,13 +4,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.waystation.controller.DocumentType;
 import io.waystation.controller.KeyValues;
+import io.waystation.internal.cluster.FormatVersion;
+import io.waystation.internal.site.SiteConfiguration;
+import io.waystation.internal.site.SiteKeys;
 import io.waystation.spi.Check;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
-import io.waystation.spi.cluster.FormatVersion;
 import io.waystation.spi.settings.SettingText;
-import io.waystation.spi.site.SiteConfiguration;
-import io.waystation.spi.site.SiteKeys;
 
 import java.net.URLDecoder;
 import java.net.URLEncoder;

@@ -2,7 +2,7 @@ package io.waystation.management.recovery.backup.repository;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.waystation.spi.store.BackupLog;
+import io.waystation.internal.store.BackupLog;
 import io.waystation.spi.text.Text;
 
 import org.junit.jupiter.api.Test;

@@ -6,14 +6,14 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.waystation.internal.store.BackupOrigin;
+import io.waystation.internal.store.BackupSink;
 import io.waystation.management.ManagementException;
 import io.waystation.management.core.outbound.Outbound;
 import io.waystation.management.core.state.JsonMappers;
 import io.waystation.management.core.state.Sha256;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
-import io.waystation.spi.store.BackupOrigin;
-import io.waystation.spi.store.BackupSink;
 import io.waystation.spi.text.Text;
 
 import org.junit.jupiter.api.Tag;

@@ -6,12 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.waystation.controller.KeyValues;
+import io.waystation.internal.site.SiteConfiguration;
+import io.waystation.internal.site.SiteKeys;
+import io.waystation.internal.tls.CertificateIssuer;
+import io.waystation.internal.tls.TlsIdentity;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.cluster.FeatureLevel;
-import io.waystation.spi.site.SiteConfiguration;
-import io.waystation.spi.site.SiteKeys;
-import io.waystation.spi.tls.CertificateIssuer;
-import io.waystation.spi.tls.TlsIdentity;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;

@@ -1,0 +1,34 @@
+package io.waystation.internal.health;
+
+import io.waystation.spi.GroupName;
+
+import org.osgi.annotation.versioning.ProviderType;
+
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * An OSGi service that describes this node's open replicas without using their client ports.
+ * Thread-safe.
+ */
+@ProviderType
+public interface LocalReplicas {
+
+    /**
+     * A replica whose client port is open.
+     *
+     * @param addresses its own {@code host:port}, and the floating one while it holds that
+     * @param isMirror whether another site serves the group's clients
+     */
+    record Endpoint(String group, List<String> addresses, boolean isMirror) {}
+
+    /** Returns the replicas whose ports are open. Never blocks. */
+    List<Endpoint> endpoints();
+
+    /**
+     * Reads a replica's response to GET_BROKER_RUNTIME_INFO. Never blocks. The result is empty if
+     * the replica is closed or overloaded; the future never completes if it closes meanwhile.
+     */
+    CompletableFuture<Map<String, String>> status(GroupName group);
+}

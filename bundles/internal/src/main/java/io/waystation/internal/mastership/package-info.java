@@ -1,0 +1,7 @@
+/** What the controller knows of each replica. */
+@Export
+@NullMarked
+package io.waystation.internal.mastership;
+
+import org.jspecify.annotations.NullMarked;
+import org.osgi.annotation.bundle.Export;
