@@ -37,9 +37,9 @@ record Image(Path directory, JsonNode config) {
         return build("next", "--fast", "--version", NEXT_VERSION);
     }
 
-    /** Returns the image of 1.1.0, the last release whose pods cannot delay their stop. */
+    /** Returns the image of the last release. */
     static Image previous() throws Exception {
-        return build(PreviousPackage.FIFTH.script(), "previous", "--fast");
+        return build(PreviousPackage.script(), "previous", "--fast");
     }
 
     static Image build(String name, String... options) throws Exception {

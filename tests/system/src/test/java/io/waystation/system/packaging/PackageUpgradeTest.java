@@ -24,7 +24,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Upgrades a cluster from the {@code .deb} of an earlier release under load, as
+ * Upgrades a cluster from the {@code .deb} of the last release under load, as
  * docs/tasks/upgrading.md describes. The three nodes share one container: the first is the systemd
  * service, and {@code waystation start} runs the others. {@code -Dpackages.reuse=true} keeps the
  * packages of the previous run.
@@ -33,47 +33,20 @@ import java.util.concurrent.TimeUnit;
 final class PackageUpgradeTest {
     private static final Path PACKAGES =
             Locations.root().resolve("tests/system/target/package-upgrade");
+    private static final String PREVIOUS = "previous";
     private static final String NAME_SERVERS = "127.0.0.1:9876;127.0.0.2:9876;127.0.0.3:9876";
 
     @Test
     @Tag("full")
     @Tag("packages")
     void noSendFailsAndNoMessageIsLost(@TempDir Path directory) throws Exception {
-        upgrade(PreviousPackage.LATEST, directory);
-    }
-
-    @Test
-    @Tag("full")
-    @Tag("old-releases")
-    void noSendFailsAndNoMessageIsLostFromTheFifthRelease(@TempDir Path directory)
-            throws Exception {
-        upgrade(PreviousPackage.FIFTH, directory);
-    }
-
-    @Test
-    @Tag("full")
-    @Tag("old-releases")
-    void noSendFailsAndNoMessageIsLostFromTheFourthRelease(@TempDir Path directory)
-            throws Exception {
-        upgrade(PreviousPackage.FOURTH, directory);
-    }
-
-    @Test
-    @Tag("full")
-    @Tag("old-releases")
-    void noSendFailsAndNoMessageIsLostFromTheThirdRelease(@TempDir Path directory)
-            throws Exception {
-        upgrade(PreviousPackage.THIRD, directory);
-    }
-
-    private static void upgrade(PreviousPackage from, Path directory) throws Exception {
-        buildPackages(from);
+        buildPackages();
         DebianContainer container = new DebianContainer(directory, PACKAGES);
         try {
             Shell system = container.awaitShell();
             try {
-                startPreviousRelease(from, system);
-                upgradeUnderLoad(from, system);
+                startPreviousRelease(system);
+                upgradeUnderLoad(system);
             } finally {
                 Files.writeString(
                         PACKAGES.resolve("nodes.log"),
@@ -85,7 +58,7 @@ final class PackageUpgradeTest {
         }
     }
 
-    private static void buildPackages(PreviousPackage from) throws Exception {
+    private static void buildPackages() throws Exception {
         Prerequisites.require(Shell.HOST.run("id -u").equals("0"), "the package tests need root");
         Shell.HOST.require("debootstrap systemd-nspawn jq zip unzip");
         if (Files.notExists(PACKAGES) || !Boolean.getBoolean("packages.reuse")) {
@@ -97,12 +70,12 @@ final class PackageUpgradeTest {
                     PACKAGES,
                     System.getProperty("java.home"));
         }
-        if (Files.notExists(PACKAGES.resolve(from.name()))) {
-            from.buildDeb(PACKAGES.resolve(from.name()));
+        if (Files.notExists(PACKAGES.resolve(PREVIOUS))) {
+            PreviousPackage.buildDeb(PACKAGES.resolve(PREVIOUS));
         }
     }
 
-    private static void startPreviousRelease(PreviousPackage from, Shell system) throws Exception {
+    private static void startPreviousRelease(Shell system) throws Exception {
         system.run(
                 """
                 n=0
@@ -121,7 +94,7 @@ final class PackageUpgradeTest {
                 done
                 """,
                 NAME_SERVERS);
-        system.run("cd " + from.name() + "\n" + block("install-deb"));
+        system.run("cd " + PREVIOUS + "\n" + block("install-deb"));
         system.run(
                 """
                 waystation start --home /srv/n2 --timeout 300 &
@@ -131,7 +104,7 @@ final class PackageUpgradeTest {
         awaitThreeInSync(system);
     }
 
-    private static void upgradeUnderLoad(PreviousPackage from, Shell system) throws Exception {
+    private static void upgradeUnderLoad(Shell system) throws Exception {
         ContainerLoad load = new ContainerLoad(system, PACKAGES, NAME_SERVERS);
         load.awaitMore();
         String previous = installedVersion(system);
@@ -144,11 +117,11 @@ final class PackageUpgradeTest {
         system.run("waystation cluster upgrade");
         load.awaitMore();
         assertNodesRun(system, installedVersion(system));
-        assertFeatureLevel(system, from.level());
+        assertFeatureLevel(system, PreviousPackage.level());
 
         system.run(
                 "waystation cluster finalize-upgrade --choose BACKUP_ENCRYPTION=required"
-                        + (from.level() < 3 ? "" : " --choose GRPC_NAMESPACES=separate"));
+                        + " --choose GRPC_NAMESPACES=separate");
         load.awaitMore();
         assertFeatureLevel(system, FeatureLevel.LATEST.number());
 

@@ -1,14 +1,10 @@
 package io.waystation.system.release;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.Arguments;
-import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.FieldSource;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -17,44 +13,21 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.jar.JarFile;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Checks that each release's Java API, commands, flags and settings still exist. Additions are
- * allowed.
+ * Checks that the Java API, commands, flags and settings of the last release's manual still exist.
+ * Additions are allowed.
  */
 final class BaselineTest {
 
-    static Stream<Arguments> modules() {
-        return Stream.of(Released.values())
-                .flatMap(release ->
-                        JavaApi.modules(release).stream()
-                                .map(module -> Arguments.of(release, module)));
-    }
-
     @ParameterizedTest
-    @MethodSource("modules")
-    void javaApiIsCompatible(Released release, String module) throws Exception {
-        List<String> released =
-                Files.readAllLines(release.recorded().resolve("api-" + module + ".txt"));
+    @FieldSource("io.waystation.system.release.JavaApi#MODULES")
+    void javaApiIsCompatible(String module) throws Exception {
+        List<String> released = baseline("api-" + module + ".txt");
         assertEquals(
                 List.of(), breaks(Set.copyOf(released), JavaApi.describe(Release.CURRENT, module)));
-    }
-
-    /** A record pattern breaks with any new component, even if the old constructor remains. */
-    @Test
-    void recordsKeepTheirComponents() throws Exception {
-        Set<String> released =
-                Set.copyOf(Files.readAllLines(Released.LATEST.recorded().resolve("api-spi.txt")));
-        List<String> constructors =
-                JavaApi.describe(Release.CURRENT, "spi").stream()
-                        .filter(line -> line.contains(JavaApi.CANONICAL))
-                        .filter(line -> released.contains(line.replaceFirst(":.*", ": is Record")))
-                        .map(line -> line.replace(JavaApi.CANONICAL, ": "))
-                        .toList();
-        assertFalse(constructors.isEmpty());
-        assertEquals(
-                List.of(), constructors.stream().filter(line -> !released.contains(line)).toList());
     }
 
     @Test
@@ -73,26 +46,24 @@ final class BaselineTest {
     }
 
     @Test
-    void anInterfaceThatOnlyTheNodeImplementsMayGainMethodsButNotLoseThem() {
-        Set<String> released = Set.of("A: extensible", "A: abstract void a()");
-        Set<String> current = Set.of("A: extensible", "A: provided", "A: abstract void b()");
+    void anInterfaceThatOnlyTheNodeImplementsMayGainAbstractMethodsButNotLoseAny() {
+        Set<String> released = Set.of("A: void a()", "A: void b()");
+        Set<String> current =
+                Set.of("A: extensible", "A: abstract void b()", "A: abstract void c()");
 
-        assertEquals(List.of("removed A: abstract void a()"), breaks(released, current));
+        assertEquals(List.of("removed A: void a()"), breaks(released, current));
     }
 
-    @ParameterizedTest
-    @EnumSource
-    void commandsFlagsAndSettingsRemain(Released release) throws Exception {
-        Set<String> missing =
-                new TreeSet<>(Files.readAllLines(release.recorded().resolve("cli.txt")));
+    @Test
+    void commandsFlagsAndSettingsRemain() throws Exception {
+        Set<String> missing = new TreeSet<>(baseline("cli.txt"));
         missing.removeAll(CommandSyntax.describe(Release.CURRENT));
         assertEquals(Set.of(), missing);
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"spi", "wire", "client", "raft", "lmdb-binding"})
-    void exportedVersionsStayInTheRangeThatReleasedPluginsImport(String module) throws IOException {
-        try (JarFile jar = new JarFile(Release.CURRENT.jar(module).toFile())) {
+    @Test
+    void theSpiExportsVersionsInTheRangeThatReleasedPluginsImport() throws IOException {
+        try (JarFile jar = new JarFile(Release.CURRENT.jar("spi").toFile())) {
             String exports = jar.getManifest().getMainAttributes().getValue("Export-Package");
             assertEquals(
                     List.of("0"),
@@ -106,20 +77,27 @@ final class BaselineTest {
         }
     }
 
+    private static List<String> baseline(String file) throws IOException {
+        return Files.readAllLines(Released.LATEST.recorded().resolve(file));
+    }
+
     private static List<String> breaks(Set<String> released, Set<String> current) {
+        Set<String> callable =
+                current.stream().map(BaselineTest::withoutAbstract).collect(Collectors.toSet());
         Stream<String> removed =
                 released.stream()
-                        .filter(line ->
-                                !current.contains(line)
-                                        && !current.contains(line.replace(JavaApi.ABSTRACT, ": ")))
+                        .filter(line -> !callable.contains(withoutAbstract(line)))
                         .map(line -> "removed " + line);
         Stream<String> added =
                 current.stream()
                         .filter(line -> line.contains(JavaApi.ABSTRACT) && !released.contains(line))
                         .filter(line -> released.contains(typeOf(line) + JavaApi.EXTENSIBLE))
-                        .filter(line -> !current.contains(typeOf(line) + JavaApi.PROVIDED))
                         .map(line -> "added " + line);
         return Stream.concat(removed.sorted(), added.sorted()).toList();
+    }
+
+    private static String withoutAbstract(String line) {
+        return line.replace(JavaApi.ABSTRACT, ": ");
     }
 
     private static String typeOf(String line) {

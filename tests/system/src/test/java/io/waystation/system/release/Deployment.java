@@ -14,7 +14,10 @@ import io.waystation.system.drill.MasterRoutes;
 import io.waystation.system.drill.TestCluster;
 import io.waystation.system.server.CommandLine;
 import io.waystation.system.server.CommandLine.Outcome;
+import io.waystation.system.wire.RawConnection;
 import io.waystation.wire.Credentials;
+import io.waystation.wire.RequestCode;
+import io.waystation.wire.ResponseCode;
 
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
@@ -312,11 +315,6 @@ final class Deployment implements AutoCloseable {
      * an operator would.
      */
     void enforceTls(ConsoleApi api) throws IOException, InterruptedException {
-        // TLS requires feature level 2, which a new cluster reaches shortly after its start.
-        eventually()
-                .until(
-                        () -> api.get("/cluster").findValues("featureLevel"),
-                        levels -> levels.stream().allMatch(level -> level.asInt() >= 2));
         for (String mode : List.of("permissive", "enforcing")) {
             JsonNode status = api.put("/tls/mode", Map.of("mode", mode));
             assertTrue(status.isObject(), status::toString);
@@ -327,6 +325,24 @@ final class Deployment implements AutoCloseable {
         }
         Files.writeString(directory.resolve(Fixture.AUTHORITY), query("tls", "ca"));
         cluster.awaitInSync(TIMEOUT);
+    }
+
+    /** Makes the master of {@link #GROUP} delete now what its limits no longer keep. */
+    void applyRetention() {
+        awaitWritable();
+        try (Waystation client = connect();
+                RawConnection master =
+                        RawConnection.open(
+                                client.admin()
+                                        .cluster()
+                                        .brokers()
+                                        .get(GROUP)
+                                        .addresses()
+                                        .get(0L))) {
+            assertEquals(
+                    ResponseCode.SUCCESS,
+                    master.call(RequestCode.DELETE_EXPIRED_COMMITLOG, Map.of(), "").code());
+        }
     }
 
     boolean enforcesTls() {

@@ -14,9 +14,7 @@ import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 import java.nio.file.Path;
 import java.util.List;
 
-/**
- * Tests that {@code cluster upgrade} from an earlier release fails no send of RocketMQ's client.
- */
+/** Tests that {@code cluster upgrade} from the last release fails no send of RocketMQ's client. */
 @DisabledIfSystemProperty(
         named = "server",
         matches = "rocketmq",
@@ -26,35 +24,9 @@ final class DrainedUpgradeTest {
     @Tag("full")
     @Tag("upgrade")
     void failsNoSend() throws Exception {
-        upgrade(Released.LATEST);
-    }
-
-    @Test
-    @Tag("full")
-    @Tag("old-releases")
-    void failsNoSendFromTheFifthRelease() throws Exception {
-        upgrade(Released.FIFTH);
-    }
-
-    @Test
-    @Tag("full")
-    @Tag("old-releases")
-    void failsNoSendFromTheFourthRelease() throws Exception {
-        upgrade(Released.FOURTH);
-    }
-
-    /** The command waits for the clients on behalf of these nodes, which stop without waiting. */
-    @Test
-    @Tag("full")
-    @Tag("old-releases")
-    void failsNoSendFromTheThirdRelease() throws Exception {
-        upgrade(Released.THIRD);
-    }
-
-    private static void upgrade(Released from) throws Exception {
         Path directory = ServerKind.WAYSTATION.newDirectory();
         Path tree = directory.resolve("waystation");
-        PackagedTree.install(from.installed().tree(), tree, "old");
+        PackagedTree.install(Released.LATEST.installed().tree(), tree, "old");
         try (Deployment nodes = new Deployment(new Release(tree), "sync", 1, directory)) {
             nodes.start();
             nodes.awaitWritable();

@@ -8,6 +8,8 @@ import java.util.List;
 /** Records the exit codes of successful, failing and invalid commands on a standalone node. */
 final class ExitCodes {
 
+    static final Path GOLDEN = Released.LATEST.recorded().resolve("exit-codes.txt");
+
     private static final List<String> RUNNING =
             List.of(
                     "status",
@@ -20,7 +22,43 @@ final class ExitCodes {
                     "node list",
                     "broker-group show missing",
                     "client-user list",
-                    "config set group.g1.minInSync=0");
+                    "config set group.g1.minInSync=0",
+                    "cluster status",
+                    "cluster finalize-upgrade",
+                    "cluster finalize-upgrade --ignore-node n9",
+                    "jms list",
+                    "jms browse MISSING",
+                    "tls status",
+                    "retention show missing",
+                    "backup create --group missing --to missing",
+                    "backup node-settings missing",
+                    "secrets status",
+                    "jms put-policy >.A deliveriesMax=1",
+                    "settings set broker.retention.hours=7d --dry-run",
+                    "settings set no.such=1",
+                    "node reset --yes",
+                    "retention list",
+                    "retention set Codes --age 0",
+                    "retention purge Codes",
+                    "storage list",
+                    "undelete topic",
+                    "undelete topic Missing",
+                    "operation list",
+                    "operation wait missing",
+                    "alarm list",
+                    "role list",
+                    "secrets rotate-cluster-secret",
+                    "topic duplicate-window Codes 600",
+                    "topic duplicate-window Codes 28801",
+                    "topic duplicate-window Missing 600",
+                    "retention limits Codes",
+                    "retention removals Codes",
+                    "retention scheduled Codes",
+                    "cluster load-balancer",
+                    "topic create PriorityCodes --queues 3 --priority",
+                    "topic delete PriorityCodes --dry-run",
+                    "topic delete Missing --dry-run",
+                    "rate-limit list");
 
     private static final List<String> STOPPED =
             List.of(
@@ -37,91 +75,18 @@ final class ExitCodes {
                     "quarantine remove 1",
                     "backup verify missing");
 
-    private static final List<String> RUNNING_AT_LEVEL_TWO =
-            List.of(
-                    "cluster status",
-                    "cluster finalize-upgrade",
-                    "cluster finalize-upgrade --ignore-node n9",
-                    "jms list",
-                    "jms browse MISSING",
-                    "tls status",
-                    "retention show missing",
-                    "backup create --group missing --to missing",
-                    "backup node-settings missing");
-
-    private static final List<String> RUNNING_AT_LEVEL_THREE =
-            List.of(
-                    "secrets status",
-                    "quota list",
-                    "jms put-policy >.A deliveriesMax=1",
-                    "settings set broker.retention.hours=7d --dry-run",
-                    "settings set no.such=1",
-                    "node reset --yes");
-
-    private static final List<String> RUNNING_AT_LEVEL_FOUR =
-            List.of(
-                    "retention list",
-                    "retention set Codes --age 0",
-                    "retention purge Codes",
-                    "storage list",
-                    "undelete topic",
-                    "undelete topic Missing",
-                    "operation list",
-                    "operation wait missing",
-                    "alarm list",
-                    "role list",
-                    "secrets rotate-cluster-secret");
-
-    private static final List<String> RUNNING_AT_LEVEL_FIVE =
-            List.of(
-                    "topic duplicate-window Codes 600",
-                    "topic duplicate-window Codes 28801",
-                    "topic duplicate-window Missing 600",
-                    "retention limits Codes",
-                    "retention removals Codes",
-                    "retention scheduled Codes",
-                    "cluster load-balancer");
-
-    private static final List<String> RUNNING_AT_LEVEL_SIX =
-            List.of(
-                    "topic create PriorityCodes --queues 3 --priority",
-                    "topic delete PriorityCodes --dry-run",
-                    "topic delete Missing --dry-run",
-                    "rate-limit list");
-
     private ExitCodes() {}
-
-    static Path golden(Released release) {
-        return release.recorded().resolve("exit-codes.txt");
-    }
 
     /**
      * Runs a fixed list of {@code waystation} commands and returns one line for each, with its exit
      * code.
      *
-     * @param commands the release whose set of commands is run
      * @param release the installation that executes the commands
      */
-    static List<String> describe(Released commands, Release release, Deployment nodes)
+    static List<String> describe(Release release, Deployment nodes)
             throws IOException, InterruptedException {
         List<String> lines = new ArrayList<>();
-        List<String> running = new ArrayList<>(RUNNING);
-        if (commands.hasLevelTwo()) {
-            running.addAll(RUNNING_AT_LEVEL_TWO);
-        }
-        if (commands.hasLevelThree()) {
-            running.addAll(RUNNING_AT_LEVEL_THREE);
-        }
-        if (commands.hasLevelFour()) {
-            running.addAll(RUNNING_AT_LEVEL_FOUR);
-        }
-        if (commands.hasLevelFive()) {
-            running.addAll(RUNNING_AT_LEVEL_FIVE);
-        }
-        if (commands.hasLevelSix()) {
-            running.addAll(RUNNING_AT_LEVEL_SIX);
-        }
-        for (String command : running) {
+        for (String command : RUNNING) {
             lines.add(
                     release.exitCode(
                                     nodes.directory().resolve(Deployment.FIRST),

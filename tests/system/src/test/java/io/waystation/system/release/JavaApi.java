@@ -20,6 +20,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -32,36 +33,32 @@ final class JavaApi {
     static final String ABSTRACT = ": abstract ";
     static final String EXTENSIBLE = ": extensible";
 
-    /** Marks an interface that only the node implements, so that it may gain methods. */
-    static final String PROVIDED = ": provided";
+    /** The modules that applications and plugins are compiled against. */
+    static final List<String> MODULES =
+            List.of(
+                    "spi",
+                    "client",
+                    "wire",
+                    "jms-javax",
+                    "jms-jakarta",
+                    "openmessaging",
+                    "ra-javax",
+                    "ra-jakarta",
+                    "spring-boot-starter",
+                    "spring-boot3-starter",
+                    "test");
 
-    static final String CANONICAL = ": canonical ";
+    private static final String CANONICAL = ": canonical ";
+
+    /** Matches each type of {@code wire} but those in the client's documented signatures. */
+    private static final Pattern INTERNAL =
+            Pattern.compile(
+                    "\\bwire\\.(?!(Credentials|net.TlsOptions|message.OffsetMessageId"
+                            + "|trace.SubscriptionMatch|body.(BrokerData|ClientConnection"
+                            + "|ClusterInfo|ConsumeOffset|MessageQueue|SubscriptionGroupConfig"
+                            + "|TopicConfig|TopicOffset))\\b)");
 
     private JavaApi() {}
-
-    /**
-     * Returns the names of the release's public API modules, which applications and plugins are
-     * compiled against.
-     */
-    static List<String> modules(Released release) {
-        List<String> modules = new ArrayList<>(List.of("spi", "client", "wire"));
-        if (release.hasLevelTwo()) {
-            modules.addAll(List.of("jms-javax", "jms-jakarta"));
-        }
-        if (release.hasLevelThree()) {
-            modules.addAll(
-                    List.of(
-                            "openmessaging",
-                            "ra-javax",
-                            "ra-jakarta",
-                            "spring-boot-starter",
-                            "spring-boot3-starter"));
-        }
-        if (release.hasLevelFive()) {
-            modules.add("test");
-        }
-        return modules;
-    }
 
     static Set<String> describe(Release release, String module)
             throws IOException, ReflectiveOperationException {
@@ -95,9 +92,8 @@ final class JavaApi {
                                     entry.getName().replace(".class", "").replace('/', '.'));
                     if (isPublic(type)) {
                         boolean isProvided = isProviderType(jar, entry);
-                        Stream.concat(
-                                        facts(type).stream(),
-                                        Stream.of(PROVIDED).filter(_ -> isProvided))
+                        facts(type).stream()
+                                .filter(fact -> !isProvided || !fact.equals(EXTENSIBLE))
                                 .forEach(fact ->
                                         lines.add(
                                                 (type.getName() + fact)
@@ -108,10 +104,14 @@ final class JavaApi {
                 }
             }
         }
+        lines.removeIf(INTERNAL.asPredicate());
         return lines;
     }
 
-    /** Reads the class file, because the annotation is not retained at run time. */
+    /**
+     * Returns whether only the node implements an interface, so that it may gain methods. Reads the
+     * class file, because the annotation is not retained at run time.
+     */
     private static boolean isProviderType(JarFile jar, JarEntry entry) throws IOException {
         try (InputStream in = jar.getInputStream(entry)) {
             return ClassFile.of()

@@ -41,32 +41,7 @@ final class OutputShapes {
                     "/client-users",
                     "/access-control",
                     "/plugins",
-                    "/audit");
-    private static final List<String> CLUSTER_PATHS =
-            List.of(
-                    "/broker-groups/g1/history",
-                    "/broker-groups/g1/hand-over?to=n2",
-                    "/broker-groups/g1/remove-replica?node=n3",
-                    "/configuration",
-                    "/configuration/history",
-                    "/voters",
-                    "/voters/n3/remove");
-    private static final List<String> COMMANDS =
-            List.of(
-                    "topic list",
-                    "topic show Orders",
-                    "group list",
-                    "group show Billing",
-                    "broker-group list",
-                    "node list",
-                    "quarantine list");
-    private static final List<String> CLUSTER_COMMANDS =
-            List.of("broker-group history g1", "config history", "voter list");
-    private static final List<String> JSON_COMMANDS =
-            List.of("status", "message find Orders --key key7", "broker-group show g1");
-
-    private static final List<String> LEVEL_TWO_PATHS =
-            List.of(
+                    "/audit",
                     "/cluster",
                     "/cluster/check",
                     "/cluster/upgrade",
@@ -81,11 +56,7 @@ final class OutputShapes {
                     "/jms/queues/KEPT",
                     "/jms/queues/KEPT/messages",
                     "/jms/subscriptions",
-                    "/jms/transactions");
-    private static final List<String> LEVEL_TWO_COMMANDS =
-            List.of("backup list", "jms list", "jms subscriptions", "jms transactions");
-    private static final List<String> LEVEL_THREE_PATHS =
-            List.of(
+                    "/jms/transactions",
                     "/secrets",
                     "/quotas",
                     "/key-rotations",
@@ -99,11 +70,7 @@ final class OutputShapes {
                     "/node-settings",
                     "/quarantine-overview",
                     "/groups/Billing/lag",
-                    "/topics/Orders/groups");
-    private static final List<String> LEVEL_THREE_COMMANDS =
-            List.of("quota list", "jms policies", "backup history", "plugin list", "settings show");
-    private static final List<String> LEVEL_FOUR_PATHS =
-            List.of(
+                    "/topics/Orders/groups",
                     "/topic-policies",
                     "/topics/Orders/purge",
                     "/topics/Orders/broker-groups",
@@ -114,23 +81,59 @@ final class OutputShapes {
                     "/optional-plugins",
                     "/outbound",
                     "/alarms/summary",
-                    "/groups/Billing/heads");
-    private static final List<String> LEVEL_FOUR_COMMANDS =
-            List.of("retention list", "storage list", "storage disks", "operation list");
-    private static final List<String> LEVEL_FIVE_PATHS =
-            List.of(
+                    "/groups/Billing/heads",
                     "/topics/Orders/summary",
                     "/topics/Timers/scheduled",
                     LevelFiveData.REMOVALS,
                     "/groups/Billing/summary",
-                    "/roles/team/webhook");
-    private static final List<String> LEVEL_FIVE_COMMANDS =
-            List.of("retention limits Capped", "retention removals Purged");
-    private static final List<String> LEVEL_SIX_PATHS =
-            List.of(
+                    "/roles/team/webhook",
                     "/topics/" + PriorityData.TOPIC,
                     "/jms/queues/" + PackedBacklog.QUEUE + "/purge");
-    private static final List<String> LEVEL_SIX_COMMANDS = List.of("rate-limit list");
+    private static final List<String> CLUSTER_PATHS =
+            List.of(
+                    "/broker-groups/g1/history",
+                    "/broker-groups/g1/hand-over?to=n2",
+                    "/broker-groups/g1/remove-replica?node=n3",
+                    "/configuration",
+                    "/configuration/history",
+                    "/voters",
+                    "/voters/n3/remove",
+                    "/topology",
+                    "/configuration/groups",
+                    "/zones",
+                    "/replication-strategies",
+                    "/configuration/effective",
+                    "/cluster/probes",
+                    "/cluster/load-balancer");
+    private static final List<String> COMMANDS =
+            List.of(
+                    "topic list",
+                    "topic show Orders",
+                    "group list",
+                    "group show Billing",
+                    "broker-group list",
+                    "node list",
+                    "quarantine list",
+                    "backup list",
+                    "jms list",
+                    "jms subscriptions",
+                    "jms transactions",
+                    "jms policies",
+                    "backup history",
+                    "plugin list",
+                    "settings show",
+                    "retention list",
+                    "storage list",
+                    "storage disks",
+                    "operation list",
+                    "retention limits Capped",
+                    "retention removals Purged",
+                    "rate-limit list");
+    private static final List<String> CLUSTER_COMMANDS =
+            List.of("broker-group history g1", "config history", "voter list");
+    private static final List<String> JSON_COMMANDS =
+            List.of("status", "message find Orders --key key7", "broker-group show g1");
+
     private static final List<String> OPTIONAL_PLUGIN_PATHS =
             List.of("/migration", "/bridges", "/bridge-brokers");
     private static final String SEND = "send Orders text";
@@ -153,18 +156,18 @@ final class OutputShapes {
     private OutputShapes(Fixture fixture, Deployment nodes, boolean withWrites)
             throws IOException, InterruptedException {
         if (fixture.name().equals(Fixture.SITES)) {
-            addRequests(nodes, List.of("/dr", "/dr/nodes"));
+            addRequests(
+                    nodes,
+                    List.of("/dr", "/dr/nodes", "/dr/settings", "/dr/progress", "/dr/unpair"));
             addTable(nodes, "dr status");
-            if (fixture.release().hasLevelThree()) {
-                addRequests(nodes, List.of("/dr/settings", "/dr/progress", "/dr/unpair"));
-            }
         } else {
-            addLevelOne(nodes, withWrites);
-            addLaterLevels(fixture, nodes);
+            addSite(nodes, withWrites);
         }
-        if (fixture.release().hasLevelTwo()) {
-            addMetrics(nodes);
+        if (fixture.hasOptionalPlugins()) {
+            addRequests(nodes, OPTIONAL_PLUGIN_PATHS);
+            addTable(nodes, "bridge status");
         }
+        addMetrics(nodes);
     }
 
     /**
@@ -181,36 +184,6 @@ final class OutputShapes {
 
     private static boolean isWrite(String line) {
         return Stream.of("POST ", "DELETE ", "waystation " + SEND).anyMatch(line::startsWith);
-    }
-
-    private void addLaterLevels(Fixture fixture, Deployment nodes) throws IOException {
-        if (fixture.release().hasLevelTwo()) {
-            addRequests(nodes, select(nodes, LEVEL_TWO_PATHS, List.of("/topology")));
-            addTables(nodes, LEVEL_TWO_COMMANDS);
-        }
-        if (fixture.release().hasLevelThree()) {
-            List<String> inCluster =
-                    List.of("/configuration/groups", "/zones", "/replication-strategies");
-            addRequests(nodes, select(nodes, LEVEL_THREE_PATHS, inCluster));
-            addTables(nodes, LEVEL_THREE_COMMANDS);
-        }
-        if (fixture.release().hasLevelFour()) {
-            List<String> inCluster = List.of("/configuration/effective", "/cluster/probes");
-            addRequests(nodes, select(nodes, LEVEL_FOUR_PATHS, inCluster));
-            addTables(nodes, LEVEL_FOUR_COMMANDS);
-        }
-        if (fixture.release().hasLevelFive()) {
-            addRequests(nodes, select(nodes, LEVEL_FIVE_PATHS, List.of("/cluster/load-balancer")));
-            addTables(nodes, LEVEL_FIVE_COMMANDS);
-        }
-        if (fixture.release().hasLevelSix()) {
-            addRequests(nodes, LEVEL_SIX_PATHS);
-            addTables(nodes, LEVEL_SIX_COMMANDS);
-        }
-        if (fixture.hasOptionalPlugins()) {
-            addRequests(nodes, OPTIONAL_PLUGIN_PATHS);
-            addTables(nodes, List.of("bridge status"));
-        }
     }
 
     private void addTables(Deployment nodes, List<String> commands) throws IOException {
@@ -246,7 +219,7 @@ final class OutputShapes {
         }
     }
 
-    private void addLevelOne(Deployment nodes, boolean withWrites)
+    private void addSite(Deployment nodes, boolean withWrites)
             throws IOException, InterruptedException {
         try (ConsoleApi api = nodes.api()) {
             add("POST /session $", api.signIn());

@@ -3,28 +3,17 @@ package io.waystation.system.release;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/**
- * The package of an earlier release, which that release's own script builds from the Git history.
- */
-public enum PreviousPackage {
-    LATEST(Released.LATEST),
-    FIFTH(Released.FIFTH),
-    FOURTH(Released.FOURTH),
-    THIRD(Released.THIRD);
-
-    private final Released release;
-
-    PreviousPackage(Released release) {
-        this.release = release;
-    }
+/** The package of the last release, which that release's own script builds from the Git history. */
+public final class PreviousPackage {
+    private PreviousPackage() {}
 
     /** Returns the highest feature level that the release supports. */
-    public int level() {
-        return release.level();
+    public static int level() {
+        return Released.LATEST.level();
     }
 
     /** Writes the {@code .deb} and its checksums to a directory. */
-    public void buildDeb(Path output) throws IOException, InterruptedException {
+    public static void buildDeb(Path output) throws IOException, InterruptedException {
         ProcessBuilder command =
                 new ProcessBuilder(
                         script().toString(),
@@ -38,7 +27,10 @@ public enum PreviousPackage {
     }
 
     /** Builds the release, and returns its {@code package.sh}, which an installed tree lacks. */
-    public Path script() throws IOException, InterruptedException {
-        return Release.build(release.commit()).tree().resolve("../../package.sh").normalize();
+    public static Path script() throws IOException, InterruptedException {
+        return Release.build(Released.LATEST.commit())
+                .tree()
+                .resolve("../../package.sh")
+                .normalize();
     }
 }

@@ -13,7 +13,6 @@ import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -26,9 +25,6 @@ record Release(Path tree) {
 
     private static final long COMMAND_MINUTES_MAX = 30;
 
-    /** The flag that "Downgrading" in docs/tasks/upgrading-from-0.md prescribes. */
-    private static final String ACTIVATION_TIMEOUT_FLAG = "-Dds.lock.timeout.milliseconds=120000\n";
-
     /** Builds a commit from the Git history, unless an earlier test has already built it. */
     static synchronized Release build(String commit) throws IOException, InterruptedException {
         Path source = source(commit);
@@ -36,10 +32,6 @@ record Release(Path tree) {
         Path built = source.resolve("built");
         if (Files.notExists(built)) {
             buildModule(source, "installer");
-            Files.writeString(
-                    tree.resolve("etc/jvm.options"),
-                    ACTIVATION_TIMEOUT_FLAG,
-                    StandardOpenOption.APPEND);
             Files.createFile(built);
         }
         return new Release(tree);
@@ -65,11 +57,7 @@ record Release(Path tree) {
                     new ProcessBuilder("git", "archive", "-o", archive, commit)
                             .directory(Locations.root().toFile()));
             execute(new ProcessBuilder("tar", "-xf", archive, "-C", source.toString()));
-            if (!Files.readString(source.resolve("pom.xml")).contains("<id>quick</id>")) {
-                removeChecks(source);
-            } else {
-                keepClassPaths(source);
-            }
+            keepClassPaths(source);
             Files.createFile(extracted);
         }
         return source;
@@ -81,19 +69,6 @@ record Release(Path tree) {
         Files.writeString(
                 pom,
                 Files.readString(pom).replaceAll("<skip>[^<]*</skip>(\\s*<outputFile>)", "$1"));
-    }
-
-    /** Removes the static checks and a dependency on test code from a release without -Dquick. */
-    private static void removeChecks(Path source) throws IOException {
-        for (Path pom :
-                List.of(source.resolve("pom.xml"), source.resolve("bundles/raft/pom.xml"))) {
-            Files.writeString(
-                    pom,
-                    Files.readString(pom)
-                            .replaceAll("<arg>-Xplugin:ErrorProne.*</arg>", "")
-                            .replaceAll("(<id>format</id>\\s*<phase>)[^<]*", "$1none")
-                            .replace("<type>test-jar</type>", "<type>pom</type>"));
-        }
     }
 
     private static void buildModule(Path source, String module)

@@ -43,7 +43,7 @@ final class ReleaseRecorder {
     @Test
     void baselines() throws Exception {
         Path directory = Files.createDirectories(RELEASE.recorded());
-        for (String module : JavaApi.modules(RELEASE)) {
+        for (String module : JavaApi.MODULES) {
             Files.write(
                     directory.resolve("api-" + module + ".txt"),
                     JavaApi.describe(RELEASE.installed(), module));
@@ -118,9 +118,7 @@ final class ReleaseRecorder {
             packAndVerify(fixture, nodes, expected);
             Files.write(fixture.shapes(), new OutputShapes(fixture, nodes).lines());
             if (nodes.isStandalone()) {
-                Files.write(
-                        ExitCodes.golden(RELEASE),
-                        ExitCodes.describe(RELEASE, RELEASE.installed(), nodes));
+                Files.write(ExitCodes.GOLDEN, ExitCodes.describe(RELEASE.installed(), nodes));
             }
         }
     }

@@ -1,13 +1,12 @@
 package io.waystation.system.release;
 
-import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.system.server.Locations;
 
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.stream.Stream;
 
-/** The earlier releases with which the current build must stay compatible. */
+/** The releases whose homes and backups the current build must open. */
 enum Released {
     FIRST("fe3234f", 1),
     SECOND("fe6c2e70", 2),
@@ -16,7 +15,7 @@ enum Released {
     FIFTH("e2d22c647", 5),
     SIXTH("a51662087", 6);
 
-    /** The release from which upgrades are tested by default. */
+    /** The only release that has baselines, and from which a cluster rolls. */
     static final Released LATEST = SIXTH;
 
     /** The name of {@link #older} as a source of test arguments. */
@@ -49,22 +48,22 @@ enum Released {
      * other features.
      */
     boolean hasLevelTwo() {
-        return level >= FeatureLevel.V2.number();
+        return level >= 2;
     }
 
     /** Returns whether the release supports feature level 3, and thus {@link LevelThreeData}. */
     boolean hasLevelThree() {
-        return level >= FeatureLevel.V3.number();
+        return level >= 3;
     }
 
     /** Returns whether the release supports feature level 4, and thus {@link LevelFourData}. */
     boolean hasLevelFour() {
-        return level >= FeatureLevel.V4.number();
+        return level >= 4;
     }
 
     /** Returns whether the release supports feature level 5, and thus {@link LevelFiveData}. */
     boolean hasLevelFive() {
-        return level >= FeatureLevel.V5.number();
+        return level >= 5;
     }
 
     /**
@@ -72,10 +71,10 @@ enum Released {
      * ProtocolData} and {@link PriorityData}.
      */
     boolean hasLevelSix() {
-        return level >= FeatureLevel.V6.number();
+        return level >= 6;
     }
 
-    /** Returns the directory of the fixtures and baselines that the release wrote. */
+    /** Returns the directory of the files that the release wrote. */
     Path recorded() {
         return Locations.root().resolve("tests/system/releases/" + commit);
     }

@@ -29,7 +29,8 @@ import java.util.stream.Stream;
 
 /**
  * Tests that the current release opens the node home directories and backups of earlier releases
- * without data loss. Also tests that the command and API output on which scripts rely is unchanged.
+ * without data loss. Also tests that the command and API output of the last release, on which
+ * scripts rely, is unchanged.
  *
  * <p>The suite {@code upgrade} opens every form of the latest release, and one home and one backup
  * of each older release. The other forms of those are in the suite {@code old-releases}.
@@ -302,15 +303,18 @@ final class ReleasedDataTest {
             expected.data().verify(client);
             assertEquals(FeatureLevel.LATEST.number(), nodes.featureLevel(Deployment.FIRST));
             fixture.verifyRestored(nodes, api, expected);
-            if (nodes.isStandalone()) {
+            if (nodes.isStandalone() && fixture.release() == Released.LATEST) {
                 assertEquals(
-                        Files.readAllLines(ExitCodes.golden(fixture.release())),
-                        ExitCodes.describe(fixture.release(), Release.CURRENT, nodes));
+                        Files.readAllLines(ExitCodes.GOLDEN),
+                        ExitCodes.describe(Release.CURRENT, nodes));
             }
         }
     }
 
     private static void assertSameOutput(Fixture fixture, Deployment nodes) throws Exception {
+        if (fixture.release() != Released.LATEST) {
+            return;
+        }
         List<String> golden = Files.readAllLines(fixture.shapes());
         OutputShapes first = new OutputShapes(fixture, nodes);
         if (first.missingOf(golden).isEmpty()) {

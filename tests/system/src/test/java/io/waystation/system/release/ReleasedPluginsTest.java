@@ -7,32 +7,18 @@ import io.waystation.system.server.ServerKind;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 
-/** Runs the sample strategy, as each earlier release built it, on a node of this release. */
+/** Runs the sample strategy, as the last release built it, on a node of this release. */
 final class ReleasedPluginsTest {
     @Test
     @Tag("full")
     @Tag("upgrade")
     void theSampleStrategyStoresAMessage() throws Exception {
-        storesAMessage(Released.LATEST);
-    }
-
-    @ParameterizedTest
-    @MethodSource(Released.OLDER)
-    @Tag("full")
-    @Tag("old-releases")
-    void theSampleStrategyOfAnOlderReleaseStoresAMessage(Released release) throws Exception {
-        storesAMessage(release);
-    }
-
-    private static void storesAMessage(Released release) throws Exception {
-        Path plugin = release.samplePlugin();
+        Path plugin = Released.LATEST.samplePlugin();
         ClusterPlan plan =
                 new ClusterPlan(1, 1, ClusterPlan.SINGLE, Map.of("broker.strategy", "hold"));
         try (Deployment nodes =

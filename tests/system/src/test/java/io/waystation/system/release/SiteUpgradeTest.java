@@ -17,36 +17,18 @@ import io.waystation.system.server.ServerKind;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 import java.time.Duration;
 import java.util.Map;
-import java.util.stream.Stream;
 
 /**
- * Upgrades two linked sites from an earlier release and finalizes the upgrade while a producer
- * sends. The test covers both mixed configurations: a new primary with an old mirror, and an old
- * primary with a new mirror. No send may fail and no message may be lost.
+ * Upgrades two linked sites from the last release and finalizes the upgrade while a producer sends.
+ * The test covers both mixed configurations: a new primary with an old mirror, and an old primary
+ * with a new mirror. No send may fail and no message may be lost.
  */
 @DisabledIfSystemProperty(named = "server", matches = "rocketmq")
 final class SiteUpgradeTest {
     private static final String REFUSE = "--choose=dr.failoverLoss=refuse";
-
-    @Test
-    @Tag("full")
-    @Tag("upgrade")
-    void mirrorFirstThenPrimary() throws Exception {
-        upgrade(Released.LATEST);
-    }
-
-    @ParameterizedTest
-    @MethodSource("olderReleasesWithSites")
-    @Tag("full")
-    @Tag("old-releases")
-    void mirrorFirstThenPrimaryFromAnOlderRelease(Released from) throws Exception {
-        upgrade(from);
-    }
 
     /** Release 1.2.0 fails over automatically even over an asynchronous link. */
     @Test
@@ -98,12 +80,12 @@ final class SiteUpgradeTest {
             nodes.shiftClocks(Duration.ofDays(4));
             nodes.start();
             nodes.runAt("a1", "retention", "resume", Deployment.GROUP, "--yes");
-            RetentionUpgradeTest.applyRetention(nodes);
+            nodes.applyRetention();
             assertEquals(stored, stored(nodes));
             nodes.runAt("a1", "retention", "set", "Load", "--age=72h", "--yes");
             Deployment.eventually()
                     .until(() -> {
-                        RetentionUpgradeTest.applyRetention(nodes);
+                        nodes.applyRetention();
                         return stored(nodes) == 0;
                     });
             nodes.assertNothingWasUndecodable();
@@ -126,21 +108,18 @@ final class SiteUpgradeTest {
         }
     }
 
-    static Stream<Released> olderReleasesWithSites() {
-        return Released.older().filter(Released::hasLevelTwo);
-    }
-
-    private static void upgrade(Released from) throws Exception {
-        Release previous = from.installed();
+    @Test
+    @Tag("full")
+    @Tag("upgrade")
+    void mirrorFirstThenPrimary() throws Exception {
+        Release previous = Released.LATEST.installed();
         try (Deployment nodes =
                         Deployment.ofTwoSites(
                                 previous, "sync", ServerKind.WAYSTATION.newDirectory());
                 ConsoleApi api = nodes.api()) {
             nodes.start();
             api.createUsers();
-            if (from.hasLevelThree()) {
-                nodes.makeLinkSynchronous();
-            }
+            nodes.makeLinkSynchronous();
             try (Waystation client = nodes.connect();
                     PlannedLoad load = new PlannedLoad(nodes.cluster().nameServers(), "Load")) {
                 SampleData data = SampleData.write(client, "Old", Duration.ofSeconds(30));
@@ -157,7 +136,7 @@ final class SiteUpgradeTest {
                 nodes.install("b1", Release.CURRENT);
 
                 for (String node : new String[] {"b1", "a1"}) {
-                    assertEquals(from.level(), nodes.featureLevel(node));
+                    assertEquals(Released.LATEST.level(), nodes.featureLevel(node));
                     nodes.finalizeUpgrade(node);
                     assertEquals(FeatureLevel.LATEST.number(), nodes.featureLevel(node));
                     load.awaitMore();

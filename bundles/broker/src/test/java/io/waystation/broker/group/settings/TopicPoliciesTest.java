@@ -35,6 +35,16 @@ final class TopicPoliciesTest {
         }
     }
 
+    /** Stored policies rely on this: an inherited age would delete what the size has kept. */
+    @Test
+    void aPolicyInheritsNoRetentionLimitFromAWiderPattern() {
+        TopicPolicies policies =
+                DataRules.of(Map.of("policy.pay*", "age=30d", "policy.payments", "size=100GiB"))
+                        .policies();
+        assertEquals("size=100GiB", policies.retentionOf("payments").orElseThrow().text());
+        assertEquals("age=30d", policies.retentionOf("payroll").orElseThrow().text());
+    }
+
     @Test
     void keepsTheFormatOfLevel4() {
         TopicPolicy policy = new TopicPolicy("a*", 0L, 1_025L, 5_400_000L, 10L << 30);
