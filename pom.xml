@@ -88,15 +88,13 @@
     <!-- Set by tests/coverage. -->
     <test.agent/>
     <!-- What the launcher and the shipped jvm.options add to jvm.flags, for the nodes in a test's JVM. Concurrent tests block
-         threads of the common pool, which they share with those nodes. Without the optimizing compiler, the real password
-         hash takes seconds; node processes keep it. A small code cache causes full collections, which stop clients and
-         nodes for more than a second. -->
-    <test.warm.flags>-XX:+UseParallelGC -XX:+UseTransparentHugePages -Xms640m -Xmn192m -XX:MetaspaceSize=192m -XX:ReservedCodeCacheSize=512m -XX:SweeperThreshold=50 --add-exports=java.base/jdk.internal.ref=ALL-UNNAMED --add-opens=java.base/java.lang=ALL-UNNAMED --add-opens=java.base/sun.nio.ch=ALL-UNNAMED --add-opens=java.management/sun.management=ALL-UNNAMED --add-opens=jdk.management/com.sun.management.internal=ALL-UNNAMED -Dhazelcast.logging.type=slf4j -Djdk.http.auth.tunneling.disabledSchemes= -Dwaystation.stop.limit=150 -Dwaystation.test.passwordRounds=1000 -Djava.util.concurrent.ForkJoinPool.common.parallelism=16 -Dcom.google.protobuf.use_unsafe_pre22_gencode=true</test.warm.flags>
+         threads of the common pool, which they share with those nodes. A small code cache causes full collections, which
+         stop clients and nodes for more than a second. -->
+    <test.warm.flags>-XX:+UseParallelGC -XX:+UseTransparentHugePages -Xms640m -Xmn192m -XX:MetaspaceSize=192m -XX:ReservedCodeCacheSize=512m -XX:SweeperThreshold=50 --add-exports=java.base/jdk.internal.ref=ALL-UNNAMED --add-opens=java.base/java.lang=ALL-UNNAMED --add-opens=java.base/sun.nio.ch=ALL-UNNAMED --add-opens=java.management/sun.management=ALL-UNNAMED --add-opens=jdk.management/com.sun.management.internal=ALL-UNNAMED -Dhazelcast.logging.type=slf4j -Djdk.http.auth.tunneling.disabledSchemes= -Djava.util.concurrent.ForkJoinPool.common.parallelism=16 -Dcom.google.protobuf.use_unsafe_pre22_gencode=true</test.warm.flags>
     <!-- Test JVMs and their nodes end before the optimizing compiler (level 4) has repaid its CPU time. -->
     <test.jitLevel>1</test.jitLevel>
-    <!-- Nodes count at most 1 GiB of a disk as used: all of a test's own small disk, but not what fills the machine's.
-         Those inside a test's JVM need the carrier threads that bin/waystation sets. -->
-    <test.node.flags>${test.agent} -XX:TieredStopAtLevel=${test.jitLevel} -Dwaystation.disk.usedBytesMax=1073741824 -Djdk.virtualThreadScheduler.parallelism=64</test.node.flags>
+    <!-- Nodes inside a test's JVM need the carrier threads that bin/waystation sets. -->
+    <test.node.flags>${test.agent} -XX:TieredStopAtLevel=${test.jitLevel} -Djdk.virtualThreadScheduler.parallelism=64</test.node.flags>
     <maven.test.skip>false</maven.test.skip>
     <!-- The short test tier; the profiles "full" and "suite" override these. -->
     <test.timeout>10m</test.timeout>

@@ -1,8 +1,8 @@
 /**
  * The OSGi services between the launcher and the built-in bundles. The launcher provides {@link
- * io.waystation.launcherapi.NodeControl}, {@link io.waystation.launcherapi.HomeSettings}, {@link
- * io.waystation.launcherapi.SupportBundleWriter} and {@link
- * io.waystation.launcherapi.ComponentFailures}. Before a stop it calls any {@link
+ * io.waystation.launcherapi.NodeControl}, {@link io.waystation.launcherapi.Machine}, {@link
+ * io.waystation.launcherapi.HomeSettings}, {@link io.waystation.launcherapi.SupportBundleWriter}
+ * and {@link io.waystation.launcherapi.ComponentFailures}. Before a stop it calls any {@link
  * io.waystation.launcherapi.GroupHandOver} and {@link io.waystation.launcherapi.StopCountdown}. A
  * {@link io.waystation.launcherapi.PendingSetup} passes between them as a file.
  *

@@ -5,9 +5,11 @@ import ch.qos.logback.classic.LoggerContext;
 import io.waystation.launcher.home.Home;
 import io.waystation.launcher.home.Installation;
 import io.waystation.launcher.home.Logging;
+import io.waystation.launcher.node.LocalMachine;
 import io.waystation.launcher.node.Node;
 import io.waystation.launcher.node.NodeHost;
 import io.waystation.launcher.osgi.BundleSource;
+import io.waystation.launcherapi.Machine;
 
 import org.slf4j.LoggerFactory;
 
@@ -17,6 +19,7 @@ import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CancellationException;
@@ -81,6 +84,16 @@ final class InJvmNode extends Process implements NodeHost {
     @Override
     public BundleSource bundles() {
         return BundleSource.JARS;
+    }
+
+    @Override
+    public Machine machine() {
+        return new LocalMachine();
+    }
+
+    @Override
+    public Duration stopTimeout() {
+        return Duration.ofSeconds(170);
     }
 
     @Override

@@ -7,7 +7,6 @@ import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.jar.JarEntry;
@@ -36,11 +35,6 @@ final class InstalledTree {
         Path root = directory.resolve("installed tree+");
         copy(BUILT, root);
         copy(Path.of("../../appliance-config/etc"), root.resolve("etc"));
-        // A long shutdown timeout lets a node stop cleanly even on a slow machine.
-        Files.writeString(
-                root.resolve("etc/jvm.options"),
-                "-Dwaystation.stop.limit=170\n",
-                StandardOpenOption.APPEND);
         Files.createDirectories(root.resolve("plugins"));
         Path script = Files.createDirectories(root.resolve("bin")).resolve("waystation");
         Files.copy(Path.of("src/main/bin/waystation"), script, StandardCopyOption.COPY_ATTRIBUTES);

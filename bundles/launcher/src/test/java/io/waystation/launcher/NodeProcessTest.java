@@ -408,18 +408,13 @@ class NodeProcessTest {
     @Tag("full")
     @Tag("node")
     void reportsBundleThatHangsDuringShutdown() throws IOException {
-        Files.createDirectories(home.resolve("etc"));
-        Files.writeString(
-                home.resolve("etc/jvm.options"),
-                Files.readString(tree.root().resolve("etc/jvm.options"))
-                        + "-Dwaystation.stop.limit=5\n");
         try (NodeProcess node =
                 NodeProcess.start(
                         tree, home, "run", "-D", "nameserver.port=0", "-D", "node.id=hangs")) {
             node.awaitReady();
 
             assertEquals(1, node.terminate().exitCode());
-            assertTrue(node.err().contains("timed out after 5 s"), node::err);
+            assertTrue(node.err().contains("timed out after 20 s"), node::err);
             assertTrue(node.err().contains("bundle sample.role"), node::err);
             assertTrue(node.err().contains("sample.Role.stop"), node::err);
         }

@@ -10,6 +10,7 @@ import io.waystation.internal.transport.ClusterSecret;
 import io.waystation.internal.transport.NodeChannel;
 import io.waystation.internal.transport.NodeTransport;
 import io.waystation.internal.transport.PeerDirectory;
+import io.waystation.launcherapi.Machine;
 import io.waystation.launcherapi.NodeControl;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.WaystationException;
@@ -19,7 +20,6 @@ import io.waystation.spi.cluster.ClusterId;
 import io.waystation.spi.env.NodeClock;
 import io.waystation.transport.alarm.TransportAlarms;
 import io.waystation.transport.clock.ClusterClock;
-import io.waystation.transport.clock.ShiftedClock;
 import io.waystation.transport.features.NodeFeatures;
 import io.waystation.transport.health.ChannelSuspension;
 import io.waystation.transport.tls.TlsService;
@@ -60,9 +60,6 @@ public final class TransportComponent
     private static final String REJOINING = "NODE_REJOINING";
     private static final String MEMBERSHIP = "cluster.membership";
 
-    /** A system property that shifts this node's wall clock, to simulate clock skew. */
-    private static final String CLOCK_OFFSET = "waystation.clock.offsetMs";
-
     /**
      * The node's settings. Declarative Services maps {@code _} in a method name to {@code .} in the
      * key.
@@ -100,12 +97,6 @@ public final class TransportComponent
         String tls_trust();
 
         String tls_hosts();
-
-        /**
-         * A test hook, not a user setting: it shifts the wall clock of one of several nodes in a
-         * JVM.
-         */
-        long clock_offsetMs();
     }
 
     private final NodeTransport transport;
@@ -125,7 +116,8 @@ public final class TransportComponent
      * @throws WaystationException if the settings are invalid or this process is a duplicate
      */
     @Activate
-    public TransportComponent(Settings settings, @Reference NodeControl process) {
+    public TransportComponent(
+            Settings settings, @Reference NodeControl process, @Reference Machine machine) {
         NodeId self = new NodeId(settings.node_id());
         Path data = Path.of(settings.data_folder());
         boolean isStandalone = settings.cluster_nodes().length == 0;
@@ -136,7 +128,7 @@ public final class TransportComponent
                         : SecretStore.load(data, settings.cluster_secret());
         ThreadEnvironment environment =
                 new ThreadEnvironment((name, e) -> LOG.error("A task of {} failed", name, e));
-        NodeClock machine = machineClock(settings);
+        NodeClock local = new LocalClock(machine);
         tls = new TlsService(TlsSetups.of(settings), InstantSource.system());
         features =
                 new NodeFeatures(
@@ -146,7 +138,7 @@ public final class TransportComponent
         if (isStandalone) {
             Generations.discard(data.resolve(Generations.FILE));
             transport = new StandaloneTransport(self);
-            clock = machine;
+            clock = local;
         } else {
             transport =
                     connect(
@@ -154,7 +146,7 @@ public final class TransportComponent
                             features,
                             secrets,
                             new PeerChecks(features.peers(), tls.peers(), admission));
-            clock = ClusterClock.start(machine, transport, environment, alarms);
+            clock = ClusterClock.start(local, transport, environment, alarms);
             features.start(transport);
         }
         tls.start(transport, features);
@@ -166,13 +158,16 @@ public final class TransportComponent
         }
     }
 
-    private static NodeClock machineClock(Settings settings) {
-        long offsetMs = settings.clock_offsetMs() + Long.getLong(CLOCK_OFFSET, 0);
-        if (offsetMs == 0) {
-            return NodeClock.machine();
+    private record LocalClock(Machine machine) implements NodeClock {
+        @Override
+        public long wallMs() {
+            return machine.wallMs();
         }
-        LOG.warn("This node's clock is shifted by {} ms ({})", offsetMs, CLOCK_OFFSET);
-        return new ShiftedClock(NodeClock.machine(), offsetMs);
+
+        @Override
+        public long monotonicNs() {
+            return machine.monotonicNs();
+        }
     }
 
     /**

@@ -2,6 +2,7 @@ package io.waystation.transport;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.waystation.launcherapi.Machine;
 import io.waystation.launcherapi.NodeControl;
 import io.waystation.spi.alarm.ReplicaAlarm;
 
@@ -10,6 +11,7 @@ import java.io.UncheckedIOException;
 import java.lang.reflect.Proxy;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
@@ -73,17 +75,42 @@ final class Homes implements AutoCloseable {
                         Map.entry("cluster_nodes", entries.toArray(String[]::new)),
                         Map.entry("cluster_secret", Cluster.SECRET),
                         Map.entry("data_folder", data(home).toString()),
-                        Map.entry("tls_mode", "disabled"),
-                        Map.entry("clock_offsetMs", clockOffsetsMs.getOrDefault(home, 0L)));
+                        Map.entry("tls_mode", "disabled"));
         TransportComponent.Settings settings =
                 (TransportComponent.Settings)
                         Proxy.newProxyInstance(
                                 getClass().getClassLoader(),
                                 new Class<?>[] {TransportComponent.Settings.class},
                                 (_, method, _) -> values.getOrDefault(method.getName(), ""));
-        TransportComponent node = new TransportComponent(settings, processOf(home));
+        TransportComponent node =
+                new TransportComponent(
+                        settings,
+                        processOf(home),
+                        new SkewedMachine(clockOffsetsMs.getOrDefault(home, 0L)));
         running.put(home, node);
         return node;
+    }
+
+    private record SkewedMachine(long offsetMs) implements Machine {
+        @Override
+        public long wallMs() {
+            return System.currentTimeMillis() + offsetMs;
+        }
+
+        @Override
+        public long monotonicNs() {
+            return System.nanoTime();
+        }
+
+        @Override
+        public long usedBytes(FileStore disk) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public int passwordRounds() {
+            throw new UnsupportedOperationException();
+        }
     }
 
     private NodeControl processOf(String home) {

@@ -11,7 +11,6 @@ import io.waystation.broker.remoting.ReaderPool;
 import io.waystation.broker.remoting.jms.JmsHome;
 import io.waystation.broker.remoting.jms.JmsProcessor;
 import io.waystation.broker.remoting.session.ClientProfile;
-import io.waystation.broker.replica.DiskUsageReader;
 import io.waystation.broker.replica.RecoveredStore;
 import io.waystation.broker.replica.RestoredStore;
 import io.waystation.broker.replica.StoreCopies;
@@ -125,7 +124,7 @@ public final class Broker implements AutoCloseable {
             started = List.of(executor, timers, readerLists);
             readers = new ReaderPool(node.threads().readers());
 
-            GroupSetup setup = options.groupSetup(storeHost, new DiskUsageReader(directory));
+            GroupSetup setup = options.groupSetup(storeHost, node.disks().apply(directory));
             events = new BrokerEvents(options.group(), timers);
             engine = new GroupEngine(setup, store, environment, executor, events.listeners());
             engine.site().fence().configure(node.siteSetup(options.group()));

@@ -1,5 +1,6 @@
 package io.waystation.broker.node;
 
+import io.waystation.broker.replica.DiskUsageReader;
 import io.waystation.broker.replica.NodeQuarantine;
 import io.waystation.broker.replica.scrub.ScrubTarget;
 import io.waystation.broker.replica.scrub.Scrubber;
@@ -23,6 +24,7 @@ import io.waystation.internal.store.GroupStoreProvider;
 import io.waystation.internal.topology.ClusterTopology;
 import io.waystation.internal.transport.NodeTransport;
 import io.waystation.launcherapi.GroupHandOver;
+import io.waystation.launcherapi.Machine;
 import io.waystation.spi.replication.ReplicationStrategy;
 import io.waystation.wire.net.RelayKey;
 
@@ -110,7 +112,8 @@ public final class BrokerComponent {
             @Reference ClusterTopology topology,
             @Reference ClientNetworks networks,
             @Reference DataSettings dataSettings,
-            @Reference SiteConfigurations configurations) {
+            @Reference SiteConfigurations configurations,
+            @Reference Machine machine) {
         site = configurations.current();
         this.context = context;
         NodeServices node =
@@ -129,7 +132,8 @@ public final class BrokerComponent {
                         () -> site,
                         new RelayKey(transport::acceptedSecrets),
                         dataSettings,
-                        new ReaderExchange(transport, transport.clock()));
+                        new ReaderExchange(transport, transport.clock()),
+                        directory -> new DiskUsageReader(machine, directory));
         try {
             GroupLayout layout = new GroupLayout(settings, topology, transport.features());
             groups = new NodeGroups(new HostedGroups(settings, layout), node, this::ready);

@@ -1,5 +1,6 @@
 package io.waystation.broker.node;
 
+import io.waystation.broker.group.health.DiskUsage;
 import io.waystation.broker.group.site.SiteSetup;
 import io.waystation.internal.access.ClientAccess;
 import io.waystation.internal.certificate.CertificateCheck;
@@ -23,7 +24,9 @@ import io.waystation.wire.net.TlsOptions;
 
 import org.jspecify.annotations.Nullable;
 
+import java.nio.file.Path;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 import javax.net.ssl.SSLContext;
@@ -35,6 +38,7 @@ import javax.net.ssl.SSLContext;
  * @param site supplies the current configuration; see {@link HostedGroup#applySite}
  * @param relayKey verifies the client addresses that gateways report
  * @param dataSettings null if the groups keep the rules of their options
+ * @param disks returns the reader of the disk that holds a directory
  * @param threads the shared thread pools; their creator closes them after the brokers
  */
 public record NodeServices(
@@ -49,8 +53,9 @@ public record NodeServices(
         Supplier<SiteConfiguration> site,
         RelayKey relayKey,
         @Nullable DataSettings dataSettings,
-        ReaderExchange topicReaders) {
-    /** Creates the services of a node without disaster recovery. */
+        ReaderExchange topicReaders,
+        Function<Path, Supplier<DiskUsage>> disks) {
+    /** Creates the services of a node without disaster recovery and without a disk limit. */
     public NodeServices(
             GroupStoreProvider stores,
             RouteRegistry routes,
@@ -72,7 +77,8 @@ public record NodeServices(
                 () -> SiteConfiguration.NONE,
                 new RelayKey(""),
                 null,
-                new ReaderExchange(transport, environment.clock()));
+                new ReaderExchange(transport, environment.clock()),
+                _ -> () -> DiskUsage.UNLIMITED);
     }
 
     SiteSetup siteSetup(GroupName group) {

@@ -1,6 +1,7 @@
 package io.waystation.broker.replica;
 
 import io.waystation.broker.group.health.DiskUsage;
+import io.waystation.launcherapi.Machine;
 
 import org.jspecify.annotations.Nullable;
 
@@ -13,19 +14,14 @@ import java.util.function.Supplier;
 /** Reads the total and usable space of the file system that contains a directory. Thread-safe. */
 public final class DiskUsageReader implements Supplier<DiskUsage> {
 
-    /**
-     * Tests limit the space that counts as used, so that other files on the machine's disk cause
-     * neither deletions nor alarms. The usable space is always the real one.
-     */
-    private static final long USED_BYTES_MAX =
-            Long.getLong("waystation.disk.usedBytesMax", Long.MAX_VALUE);
-
+    private final Machine machine;
     private final Path directory;
 
     /** Cached, because each look-up parses the mount table. The sizes are always read anew. */
     private volatile @Nullable FileStore cached;
 
-    public DiskUsageReader(Path directory) {
+    public DiskUsageReader(Machine machine, Path directory) {
+        this.machine = machine;
         this.directory = directory;
     }
 
@@ -39,8 +35,7 @@ public final class DiskUsageReader implements Supplier<DiskUsage> {
                 cached = disk;
             }
             long size = disk.getTotalSpace();
-            long unallocated = Math.max(disk.getUnallocatedSpace(), size - USED_BYTES_MAX);
-            return DiskUsage.of(size, unallocated, disk.getUsableSpace());
+            return DiskUsage.of(size, size - machine.usedBytes(disk), disk.getUsableSpace());
         } catch (IOException e) {
             // The store reports a disk error itself once it can no longer write.
             cached = null;

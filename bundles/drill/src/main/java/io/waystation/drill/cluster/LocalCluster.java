@@ -216,8 +216,13 @@ public final class LocalCluster implements AutoCloseable {
      * @throws ClusterException if the directory contains no cluster
      */
     public static LocalCluster open(Path directory, Path program, Consumer<String> progress) {
-        return new LocalCluster(
-                directory, ClusterFile.read(directory), onLoopback(program), progress);
+        return open(directory, onLoopback(program), progress);
+    }
+
+    /** Opens a cluster like {@link #open}, whose nodes another starter runs. */
+    public static LocalCluster open(
+            Path directory, NodeStarter starter, Consumer<String> progress) {
+        return new LocalCluster(directory, ClusterFile.read(directory), starter, progress);
     }
 
     public ClusterPlan plan() {

@@ -20,13 +20,8 @@ import java.util.stream.Stream;
 record NodeLauncher(Path program, Function<String, List<String>> commandPrefix, boolean isForTests)
         implements NodeStarter {
 
-    /**
-     * Such nodes start faster, accept messages on a disk that other files have nearly filled, and
-     * treat a purged topic as a new one.
-     */
-    private static final String TEST_OPTIONS =
-            "-XX:TieredStopAtLevel=1 -Dwaystation.disk.usedBytesMax=1073741824"
-                    + " -Dwaystation.queues.stayYoung=true";
+    /** Such nodes start faster. */
+    private static final String TEST_OPTIONS = "-XX:TieredStopAtLevel=1";
 
     /** Runs a node in its own session, so that neither Ctrl-C nor closing the terminal stops it. */
     private static final Path SETSID = Path.of("/usr/bin/setsid");

@@ -3,6 +3,7 @@ package io.waystation.drill.cluster;
 import org.jspecify.annotations.Nullable;
 
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -22,6 +23,9 @@ public record ServedPlan(
         @Nullable Path definitions) {
 
     ClusterPlan cluster() {
-        return new ClusterPlan(nodes, 1, nodes == 1 ? ClusterPlan.SINGLE : "sync", settings);
+        // Other files may have nearly filled a developer's disk, which must delete no message.
+        Map<String, String> all = new HashMap<>(Map.of("broker.retention.diskPercent", "100"));
+        all.putAll(settings);
+        return new ClusterPlan(nodes, 1, nodes == 1 ? ClusterPlan.SINGLE : "sync", all);
     }
 }

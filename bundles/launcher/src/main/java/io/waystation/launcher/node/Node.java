@@ -18,6 +18,7 @@ import io.waystation.launcher.osgi.Container;
 import io.waystation.launcher.osgi.Readiness;
 import io.waystation.launcher.osgi.SettingsPublisher;
 import io.waystation.launcherapi.ComponentFailures;
+import io.waystation.launcherapi.Machine;
 import io.waystation.launcherapi.NodeControl;
 import io.waystation.spi.text.Text;
 
@@ -43,13 +44,6 @@ import java.util.Set;
  * completes.
  */
 public final class Node {
-
-    /**
-     * The shutdown timeout, which starts after the wait for clients. It is configurable through a
-     * system property in etc/jvm.options. {@code waystation stop} waits longer than the default.
-     */
-    static final Duration STOP_TIMEOUT =
-            Duration.ofSeconds(Integer.getInteger("waystation.stop.limit", 20));
 
     /**
      * The timeout for activating the OSGi components of all roles. Activation only opens ports and
@@ -178,6 +172,7 @@ public final class Node {
         HealthFile.maintain(home, current.context());
         SettingsPublisher publisher =
                 SettingsPublisher.publish(current.context(), settings, home, editor.overrides());
+        current.context().registerService(Machine.class, host.machine(), null);
         current.context().registerService(NodeControl.class, new Control(current), null);
         new HomeServices(guard, publisher::pluginValues).register(current.context());
         Set<Role> roles = rolesToRun(current.installedRoles());
@@ -389,10 +384,10 @@ public final class Node {
 
     private void stopBundles(@Nullable Container current) {
         try {
-            if (current != null && !current.stop(STOP_TIMEOUT)) {
+            if (current != null && !current.stop(host.stopTimeout())) {
                 LOG.error(
                         "Shutdown timed out after {} s, exiting: {}",
-                        STOP_TIMEOUT.toSeconds(),
+                        host.stopTimeout().toSeconds(),
                         current.describeStoppingBundles());
                 exitCode = ExitCode.FAILED;
             }

@@ -2,7 +2,9 @@ package io.waystation.launcher.node;
 
 import io.waystation.launcher.home.Home;
 import io.waystation.launcher.osgi.BundleSource;
+import io.waystation.launcherapi.Machine;
 
+import java.time.Duration;
 import java.util.List;
 
 /**
@@ -19,6 +21,11 @@ public interface NodeHost {
     long pid();
 
     BundleSource bundles();
+
+    Machine machine();
+
+    /** Returns how long the bundles may take to stop, after the wait for clients. */
+    Duration stopTimeout();
 
     /** Registers the action that stops the node at a signal, on a thread of its own. */
     void onSignal(Runnable stop);

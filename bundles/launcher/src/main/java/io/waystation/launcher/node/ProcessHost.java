@@ -6,15 +6,20 @@ import io.waystation.launcher.home.Logging;
 import io.waystation.launcher.home.NodeLock;
 import io.waystation.launcher.host.NativeLibraries;
 import io.waystation.launcher.osgi.BundleSource;
+import io.waystation.launcherapi.Machine;
 
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 
 /** Hosts a node that owns this process: its log, its signals and its exit code. Thread-safe. */
 public final class ProcessHost implements NodeHost {
+
+    /** {@code waystation stop} waits longer than this. */
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(20);
 
     private volatile @Nullable Thread hook;
 
@@ -41,6 +46,16 @@ public final class ProcessHost implements NodeHost {
     @Override
     public BundleSource bundles() {
         return BundleSource.JARS;
+    }
+
+    @Override
+    public Machine machine() {
+        return new LocalMachine();
+    }
+
+    @Override
+    public Duration stopTimeout() {
+        return STOP_TIMEOUT;
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.waystation.internal.site.SiteConfigurations;
 import io.waystation.internal.store.BackupSettings;
 import io.waystation.internal.store.RestoredGroup;
 import io.waystation.internal.transport.NodeTransport;
+import io.waystation.launcherapi.Machine;
 import io.waystation.management.Change;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
@@ -102,7 +103,8 @@ final class ClusterBackupFeature implements ManagementFeature {
                                 node.dynamic(DisasterRecovery.class))
                         ::contains,
                 run -> auditBackup(node.get(ActionGuard.class), run),
-                node.get(InstantSource.class));
+                node.get(InstantSource.class),
+                () -> node.dynamic(Machine.class).find().orElseThrow().monotonicNs());
     }
 
     private static byte[] captureControllerState(

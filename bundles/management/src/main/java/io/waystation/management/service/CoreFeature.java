@@ -7,6 +7,7 @@ import io.waystation.internal.site.SiteConfigurations;
 import io.waystation.internal.tls.NodeTls;
 import io.waystation.internal.topology.ClusterTopology;
 import io.waystation.internal.transport.NodeTransport;
+import io.waystation.launcherapi.Machine;
 import io.waystation.management.ActionContext;
 import io.waystation.management.cluster.plugin.InstalledStrategies;
 import io.waystation.management.core.audit.AuditLog;
@@ -66,7 +67,9 @@ final class CoreFeature implements ManagementFeature {
         node.add(new InstalledStrategies(container));
         KeyValueCache store = node.add(node.get(NodeMetadata.class).store());
         AuditStore audit = node.add(synchronizeConsoles(node).audit());
-        Accounts accounts = node.add(new Accounts(store, new Passwords(Passwords.ROUNDS), clock));
+        Passwords passwords =
+                new Passwords(node.dynamic(Machine.class).find().orElseThrow().passwordRounds());
+        Accounts accounts = node.add(new Accounts(store, passwords, clock));
         SessionRegistry sessions = node.add(new SessionRegistry(clock));
         node.onStop(node.add(new ActionGuard(audit, accounts, sessions, clock))::flush);
         node.perUser(

@@ -16,6 +16,7 @@ import io.waystation.system.server.CommandLine.Outcome;
 import io.waystation.system.server.Locations;
 import io.waystation.system.server.NodeKind;
 import io.waystation.system.server.ServerKind;
+import io.waystation.system.server.SharedDisk;
 import io.waystation.system.server.TestData;
 import io.waystation.system.warm.WarmNode;
 
@@ -71,7 +72,8 @@ public final class TestCluster implements AutoCloseable {
         cluster =
                 isWarm
                         ? LocalCluster.create(directory, plan, this::startWarm, _ -> {})
-                        : LocalCluster.create(directory, plan, PROGRAM, _ -> {});
+                        : LocalCluster.create(
+                                directory, SharedDisk.adapt(plan, directory), PROGRAM, _ -> {});
     }
 
     /** Prepares three nodes with the broker groups g1, g2 and so on, without starting them. */

@@ -7,17 +7,13 @@ import org.jspecify.annotations.Nullable;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 
 /** The node under test, as a process that {@code bin/waystation} starts. */
 final class ProcessServer extends WaystationServer {
-
-    /**
-     * Extends the shutdown timeout (in seconds), so that a slow disk does not fail a graceful stop.
-     */
-    private static final String STOP_TIMEOUT_FLAG = "-Dwaystation.stop.limit=150";
 
     private final ServerSettings settings;
     private @Nullable ServerProcess process;
@@ -80,17 +76,22 @@ final class ProcessServer extends WaystationServer {
         }
         List<String> command = new ArrayList<>(settings.commandPrefix());
         command.addAll(List.of(program.toString(), "run", "--home", directory().toString()));
-        overrides().forEach((key, value) -> command.addAll(List.of("-D", key + "=" + value)));
+        // A command prefix may give the node a disk of its own.
+        Map<String, String> all =
+                new HashMap<>(
+                        settings.commandPrefix().isEmpty()
+                                ? SharedDisk.settings(directory())
+                                : Map.of());
+        all.putAll(overrides());
+        all.forEach((key, value) -> command.addAll(List.of("-D", key + "=" + value)));
         return new Launch(NAME, command, environment(), directory(), READY);
     }
 
     private Map<String, String> environment() {
-        List<String> flags = new ArrayList<>(settings.jvmFlags());
-        flags.add(STOP_TIMEOUT_FLAG);
         return Map.of(
                 "JAVA_HOME",
                 System.getProperty("java.home"),
                 "_JAVA_OPTIONS",
-                String.join(" ", flags));
+                String.join(" ", settings.jvmFlags()));
     }
 }

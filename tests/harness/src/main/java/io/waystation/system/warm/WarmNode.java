@@ -5,12 +5,14 @@ import io.waystation.drill.cluster.StartedNode;
 import io.waystation.system.server.DiskImage;
 import io.waystation.system.server.InstalledClasses;
 import io.waystation.system.server.Locations;
+import io.waystation.system.server.TestMachine;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.reflect.Method;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
@@ -24,6 +26,7 @@ import java.util.concurrent.CompletableFuture;
  *       does not find it.
  *   <li>It ignores {@code etc/jvm.options} and {@code etc/logback.xml} of its home, and shares the
  *       heap, the threads' limits and the environment with the test.
+ *   <li>It runs on a {@link TestMachine}.
  *   <li>A log line from a thread that the nodes share goes to the logs of all running nodes.
  *   <li>SOFAJRaft allows one member of a name in a JVM, so clusters that run at the same time need
  *       different node names.
@@ -39,6 +42,7 @@ public final class WarmNode implements StartedNode {
                     Path.class,
                     Path.class,
                     Map.class,
+                    Duration.class,
                     CompletableFuture.class);
 
     private final CompletableFuture<Boolean> signal = new CompletableFuture<>();
@@ -52,10 +56,16 @@ public final class WarmNode implements StartedNode {
      * @param overrides the settings that {@code -D} would pass
      */
     public WarmNode(Path home, Path output, Map<String, String> overrides) {
+        this(home, output, overrides, Duration.ZERO);
+    }
+
+    /** Starts a node whose wall clock is ahead of the machine's. */
+    public WarmNode(Path home, Path output, Map<String, String> overrides, Duration clockOffset) {
         this.home = home;
         exit =
                 (CompletableFuture<?>)
-                        InstalledClasses.invoke(START, home, output, overrides, signal);
+                        InstalledClasses.invoke(
+                                START, home, output, overrides, clockOffset, signal);
     }
 
     /** Stops the node like {@code waystation stop --now}, and waits until it has ended. */

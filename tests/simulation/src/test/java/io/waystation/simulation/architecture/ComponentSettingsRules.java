@@ -28,10 +28,6 @@ final class ComponentSettingsRules {
                     .haveSimpleNameEndingWith("Settings")
                     .and()
                     .doNotHaveName("data_folder")
-                    .and()
-                    // The clock offset is exempt, because only tests with several nodes in one JVM
-                    // set it.
-                    .doNotHaveName("clock_offsetMs")
                     .should(
                             ArchCondition.from(
                                     DescribedPredicate.describe(

@@ -34,6 +34,7 @@ import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -47,7 +48,6 @@ import java.util.stream.Stream;
 final class ClusterBackupsTest {
     private static final String PATH = "/cluster-backups";
     private static final String MARKER = "waystation-backups";
-    private static final String STALL_LIMIT = "waystation.backup.stallS";
     private static final List<String> NAMES = List.of("n1", "n2", "n3");
 
     @TempDir private Path directory;
@@ -173,15 +173,11 @@ final class ClusterBackupsTest {
         Path marker = target.resolve(MARKER);
         Files.delete(marker);
         assertEquals(0, new ProcessBuilder("mkfifo", marker.toString()).start().waitFor());
-        System.setProperty(STALL_LIMIT, "1");
-        try {
-            admin.post(PATH, Map.of());
-        } finally {
-            System.clearProperty(STALL_LIMIT);
-        }
+        admin.post(PATH, Map.of());
         try (OutputStream suspension = Files.newOutputStream(marker)) {
             Files.delete(marker);
             Files.createFile(marker);
+            NAMES.forEach(name -> nodes.node(name).advanceBackupClock(Duration.ofMinutes(16)));
             JsonNode run = awaitRun(2);
             assertEquals("FAILED", run.path("state").asText());
             assertTrue(run.path("message").asText().contains("no progress"), run::toString);

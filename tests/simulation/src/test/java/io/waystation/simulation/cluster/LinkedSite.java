@@ -1,6 +1,7 @@
 package io.waystation.simulation.cluster;
 
 import io.waystation.broker.group.config.GroupSetup;
+import io.waystation.broker.group.health.DiskUsage;
 import io.waystation.broker.group.lifecycle.GroupStatus;
 import io.waystation.broker.node.HostedGroup;
 import io.waystation.broker.node.NodeServices;
@@ -207,7 +208,8 @@ final class LinkedSite implements AutoCloseable {
                                 () -> configuration,
                                 new RelayKey(""),
                                 null,
-                                new ReaderExchange(transport, transport.clock())),
+                                new ReaderExchange(transport, transport.clock()),
+                                _ -> () -> DiskUsage.UNLIMITED),
                         endpoint -> {});
         List.of(
                         new SingleReplicationStrategy(),

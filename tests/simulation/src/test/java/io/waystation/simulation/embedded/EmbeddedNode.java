@@ -18,6 +18,7 @@ import io.waystation.launcher.home.Home;
 import io.waystation.launcher.home.StartException;
 import io.waystation.launcher.node.HomeServices;
 import io.waystation.launcher.node.SettingsGuard;
+import io.waystation.launcherapi.Machine;
 import io.waystation.launcherapi.NodeControl;
 import io.waystation.management.api.HttpApi;
 import io.waystation.nameserver.LocalNameServer;
@@ -29,6 +30,7 @@ import io.waystation.spi.WaystationException;
 import io.waystation.spi.mastership.Mastership;
 import io.waystation.store.lmdb.LmdbGroupStoreProvider;
 import io.waystation.system.server.DiskImage;
+import io.waystation.system.server.TestMachine;
 import io.waystation.transport.TransportComponent;
 import io.waystation.wire.net.IoThreads;
 
@@ -238,7 +240,6 @@ public final class EmbeddedNode {
         Map<String, Object> properties = new HashMap<>(settings.values());
         properties.put("advertised.address", settings.advertisedAddress());
         properties.put("data.folder", home.data().toString());
-        properties.put("clock.offsetMs", clockOffset.toMillis());
         runtime = new ComponentRuntime(home.root().resolve("felix"), properties, this::decorate);
         registerService(
                 RouteRegistry.class,
@@ -251,6 +252,7 @@ public final class EmbeddedNode {
         registerService(IoThreads.class, nameServer.threads(), Map.of());
         new HomeServices(guard, settings::pluginValues).register(runtime.context());
         isRestartRequested = false;
+        registerService(Machine.class, new TestMachine(clockOffset, Duration.ZERO), Map.of());
         registerService(NodeControl.class, new RecordingProcess(), Map.of());
         List<String> configured =
                 Stream.concat(
@@ -386,6 +388,15 @@ public final class EmbeddedNode {
     /** Sets the offset of the node's clock, which takes effect at the next start. */
     public void setClockOffset(Duration offset) {
         clockOffset = offset;
+    }
+
+    /**
+     * Advances the monotonic clock of the running node's backups, once for each start. The
+     * components keep the machine with which they have started, so no election follows.
+     */
+    public void advanceBackupClock(Duration time) {
+        registerService(
+                Machine.class, new TestMachine(clockOffset, time), Map.of("service.ranking", 1));
     }
 
     /** Blocks the staging of restored stores until {@link #resumeRestores} or the next stop. */

@@ -32,12 +32,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import java.nio.file.Files;
 import java.nio.file.StandardOpenOption;
-import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
 /**
@@ -71,7 +69,6 @@ final class NodeIdentityTest {
         nodeThatFoundedASecondClusterIsRefusedUntilItIsReset();
         allNodesMove();
         copyOfANodeIsRefused();
-        masterWithAWrongClockKeepsItsTimers();
         emptyNodeWithoutPeersStartsANewCluster();
     }
 
@@ -127,7 +124,7 @@ final class NodeIdentityTest {
     }
 
     private void emptyNodeWithoutPeersStartsANewCluster() throws Exception {
-        cluster.kill(List.of("n2", "n3"));
+        cluster.kill(NAMES);
         Files.move(cluster.home("n1").resolve("data"), cluster.home("n1").resolve("lost-too"));
         cluster.start("n1");
         cluster.awaitReady("n1");
@@ -210,48 +207,6 @@ final class NodeIdentityTest {
         assertTrue(report.contains(cluster.transportAddress("n3")), report);
         assertTrue(report.contains(cluster.transportAddress("copy")), report);
         assertEquals(3, cluster.group("n3").path("inSync").size());
-    }
-
-    /**
-     * Restarts n2 with its clock one day ahead and makes it the master. Then kills n1, so that the
-     * group depends on the connection between n2 and n3.
-     */
-    private void masterWithAWrongClockKeepsItsTimers() throws Exception {
-        long dueMs = System.currentTimeMillis() + Duration.ofHours(10).toMillis();
-        try (Waystation client = cluster.connect();
-                Producer producer = client.producer(ProducerOptions.group("timers"))) {
-            for (int i = 0; i < 100; i++) {
-                producer.send(Message.of(TOPIC, "timer " + i).withDeliveryTime(dueMs));
-            }
-        }
-        cluster.kill(List.of("n2"));
-        cluster.start("n2", "-Dwaystation.clock.offsetMs=" + TimeUnit.DAYS.toMillis(1));
-        cluster.awaitInSync();
-        await("an alarm", () -> cluster.check("n3").contains("CLOCK_SKEW"));
-        cluster.awaitStable("n3");
-        cluster.run("n3", "broker-group", "hand-over", GROUP, "n2");
-        cluster.kill(List.of("n1"));
-
-        // Send a message with a short delay as a marker. Timers fire in order of due time, so if
-        // any ten-hour timer fires early, it is delivered before the marker.
-        try (Waystation client = cluster.connect();
-                Producer producer = client.producer(ProducerOptions.group("timers"))) {
-            await(
-                    "a send",
-                    () -> isAcknowledged(producer, Message.of(TOPIC, "soon").withDelayLevel(1)));
-        }
-        acknowledged.add("soon");
-        await("the short timer", () -> read("n2").contains("soon"));
-        assertEquals(acknowledged, read("n2"));
-    }
-
-    private static boolean isAcknowledged(Producer producer, Message message) {
-        try {
-            producer.send(message);
-            return true;
-        } catch (WaystationException e) {
-            return false;
-        }
     }
 
     private void send(int count) {

@@ -9,11 +9,14 @@ import io.waystation.client.ClientOptions;
 import io.waystation.client.Waystation;
 import io.waystation.drill.cluster.ClusterPlan;
 import io.waystation.drill.cluster.LocalCluster;
+import io.waystation.drill.cluster.NodeStarter;
 import io.waystation.drill.cluster.SiteLayout;
 import io.waystation.system.drill.MasterRoutes;
 import io.waystation.system.drill.TestCluster;
 import io.waystation.system.server.CommandLine;
 import io.waystation.system.server.CommandLine.Outcome;
+import io.waystation.system.server.SharedDisk;
+import io.waystation.system.warm.WarmNode;
 import io.waystation.system.wire.RawConnection;
 import io.waystation.wire.Credentials;
 import io.waystation.wire.RequestCode;
@@ -69,6 +72,7 @@ final class Deployment implements AutoCloseable {
                     "36500");
 
     private final Path directory;
+    private final List<WarmNode> warmNodes = new ArrayList<>();
     private Release release;
     private LocalCluster cluster;
 
@@ -79,7 +83,12 @@ final class Deployment implements AutoCloseable {
     Deployment(Release release, ClusterPlan plan, Path directory) {
         this.directory = directory;
         this.release = release;
-        cluster = LocalCluster.create(directory, plan, release.program(), line -> {});
+        cluster =
+                LocalCluster.create(
+                        directory,
+                        SharedDisk.adapt(plan, directory),
+                        release.program(),
+                        line -> {});
     }
 
     /**
@@ -149,14 +158,20 @@ final class Deployment implements AutoCloseable {
         cluster.awaitInSync(TIMEOUT);
     }
 
-    /** Shifts the clocks of all nodes from their next start on. */
-    void shiftClocks(Duration offset) throws IOException {
-        String file = "etc/jvm.options";
-        List<String> flags = new ArrayList<>(Files.readAllLines(release.tree().resolve(file)));
-        flags.add("-Dwaystation.clock.offsetMs=" + offset.toMillis());
-        for (String node : nodes()) {
-            Files.write(cluster.home(node).resolve(file), flags);
-        }
+    /**
+     * Starts the stopped nodes in this JVM, with the current build and with clocks that are ahead
+     * of the machine's. They cannot be killed or reinstalled.
+     */
+    void startWithClockOffset(Duration offset) {
+        release = Release.CURRENT;
+        cluster.close();
+        NodeStarter starter =
+                (_, home, output) -> {
+                    warmNodes.add(new WarmNode(home, output, Map.of(), offset));
+                    return warmNodes.getLast();
+                };
+        cluster = LocalCluster.open(directory, starter, line -> {});
+        start();
     }
 
     /** Restarts one node with the given release, and waits until all replicas are in sync. */
@@ -397,7 +412,10 @@ final class Deployment implements AutoCloseable {
 
     @Override
     public void close() {
-        cluster.killAll();
+        if (warmNodes.isEmpty()) {
+            cluster.killAll();
+        }
+        warmNodes.forEach(WarmNode::stopNow);
         cluster.close();
     }
 }

@@ -218,9 +218,7 @@ final class ReleasedDataTest {
         try (Deployment nodes = deploy(fixture);
                 ConsoleApi api = nodes.api()) {
             long recordedMs = fixture.unpack(nodes.directory()).data().dueMs();
-            nodes.shiftClocks(Duration.ofMillis(recordedMs - System.currentTimeMillis()));
-            nodes.reopen();
-            nodes.start();
+            nodes.startWithClockOffset(Duration.ofMillis(recordedMs - System.currentTimeMillis()));
             nodes.awaitWritable();
             api.signIn();
             new DuplicateData(nodes, "").verifyStoredKeys(api);

@@ -77,8 +77,7 @@ final class SiteUpgradeTest {
 
             // The former default would delete the unread messages after three days.
             nodes.cluster().stop();
-            nodes.shiftClocks(Duration.ofDays(4));
-            nodes.start();
+            nodes.startWithClockOffset(Duration.ofDays(4));
             nodes.runAt("a1", "retention", "resume", Deployment.GROUP, "--yes");
             nodes.applyRetention();
             assertEquals(stored, stored(nodes));

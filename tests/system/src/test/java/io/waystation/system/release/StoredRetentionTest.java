@@ -69,8 +69,7 @@ final class StoredRetentionTest {
             }
 
             nodes.cluster().stop();
-            nodes.shiftClocks(Duration.ofDays(4));
-            nodes.start();
+            nodes.startWithClockOffset(Duration.ofDays(4));
             resumeRetention(nodes);
             assertEquals(1, storedAfterRetention(nodes));
             assertAnAgeDeletesTheBacklog(nodes);

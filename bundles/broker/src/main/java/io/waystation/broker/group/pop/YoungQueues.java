@@ -20,14 +20,11 @@ public final class YoungQueues {
      */
     private static final long YOUNG_BYTES = 4L << 30;
 
-    /** Set in a test broker, where the purge after one test must not move the start of the next. */
-    private static final boolean STAY_YOUNG = Boolean.getBoolean("waystation.queues.stayYoung");
-
     private YoungQueues() {}
 
     /**
      * Returns whether the queue is young and retention has deleted none of its messages. A queue
-     * that has never had a message counts as young.
+     * that has never had a message counts as young, and one that a purge has emptied begins anew.
      */
     public static boolean isYoung(
             String group,
@@ -35,12 +32,12 @@ public final class YoungQueues {
             QueueIndex queue,
             StoredQueues queues,
             StoreStatus store) {
-        if (STAY_YOUNG) {
-            return true;
-        }
         long first = queue.minOffset();
         // A queue that is first written after an unclean election begins with an offset gap.
-        boolean isComplete = first == 0 || new QueueIndex.Hole(0, first).equals(queue.holeFrom(0));
+        boolean isComplete =
+                first == 0
+                        || new QueueIndex.Hole(0, first).equals(queue.holeFrom(0))
+                        || queues.beginsAfterPurge(topic, queue);
         return isComplete
                 && (queue.positionFrom(first)
                                 > store.appliedPosition() - store.holeBytes() - YOUNG_BYTES

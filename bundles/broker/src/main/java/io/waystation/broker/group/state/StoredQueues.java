@@ -1,10 +1,15 @@
 package io.waystation.broker.group.state;
 
 import io.waystation.broker.group.format.QueueKey;
+import io.waystation.broker.group.format.Removal;
+import io.waystation.broker.group.format.RemovalCause;
 import io.waystation.broker.group.format.TopicSettings;
 import io.waystation.internal.store.GroupStore;
 import io.waystation.internal.store.QueueIndex;
 
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
@@ -15,6 +20,10 @@ import java.util.stream.IntStream;
  * (docs/design/clients.md#topics-and-queues). Thread-safe; may read from disk.
  */
 public final class StoredQueues {
+    /** These causes remove scheduled messages, which are in no queue. */
+    private static final Set<RemovalCause> OF_SCHEDULED =
+            Set.of(RemovalCause.DISCARDED, RemovalCause.RECALLED);
+
     private final GroupState state;
     private final GroupStore store;
 
@@ -47,6 +56,21 @@ public final class StoredQueues {
         }
         QueueIndex queue = store.queue(topic.queue(id));
         return queue.minOffset() < queue.nextOffset();
+    }
+
+    /**
+     * Returns whether a queue holds exactly what was sent to it since an operator has emptied it.
+     * That is known as long as the topic's {@link Removal} records are kept.
+     */
+    public boolean beginsAfterPurge(TopicSettings topic, QueueIndex queue) {
+        List<Removal> removals = new ArrayList<>();
+        Removal.scanTopic(store.state(), topic.name(), removals::add);
+        return removals.stream()
+                .filter(each -> !OF_SCHEDULED.contains(each.key().cause()))
+                .max(Comparator.comparingLong(Removal::lastMs))
+                .filter(latest -> latest.key().cause() == RemovalCause.OPERATOR)
+                .filter(purge -> queue.offsetAt(purge.lastMs()) == queue.minOffset())
+                .isPresent();
     }
 
     /** Returns whether a consumer group has an offset in any queue of a topic. */

@@ -67,6 +67,23 @@ final class StartOffsetTest extends PopFixture {
     }
 
     @Test
+    void aPurgedTopicBeginsAnew() {
+        sendToOneQueue("purged");
+        purgeBefore(Long.MAX_VALUE);
+        sendToOneQueue("later");
+        assertEquals(List.of("later"), popFromLast());
+    }
+
+    @Test
+    void whatAPurgeHasLeftIsHistory() {
+        sendToOneQueue("purged");
+        long position = group.store.appliedPosition();
+        sendToOneQueue("left");
+        purgeBefore(position);
+        assertEquals(List.of(), popFromLast());
+    }
+
+    @Test
     void pullConsumersOfATopicGetAnOffsetInAddedQueues() {
         sendToOneQueue("a");
         group.engine
@@ -115,6 +132,12 @@ final class StartOffsetTest extends PopFixture {
         resize(1);
         resize(2);
         assertEquals(0, group.engine.view().offset("g", queue() + 1));
+    }
+
+    private void purgeBefore(long position) {
+        group.advanceMs(1_000);
+        group.engine.retention().policies().purge("T", position, "ann", group.reply("purge"));
+        group.executor.run();
     }
 
     private void writeToOtherTopics() {

@@ -19,12 +19,6 @@ import javax.crypto.spec.PBEKeySpec;
  */
 public final class Passwords {
 
-    /**
-     * The PBKDF2 iteration count. It is the minimum that OWASP's password storage guidance
-     * recommends for PBKDF2-HMAC-SHA-256. Only tests set the system property.
-     */
-    public static final int ROUNDS = Integer.getInteger("waystation.test.passwordRounds", 600_000);
-
     static final int CHARS_MIN = 8;
 
     /** Maximum password length, which limits the work that an attacker can cause. */

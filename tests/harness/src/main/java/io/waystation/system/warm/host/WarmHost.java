@@ -8,11 +8,14 @@ import io.waystation.launcher.home.Installation;
 import io.waystation.launcher.node.Node;
 import io.waystation.launcher.node.NodeHost;
 import io.waystation.launcher.osgi.BundleSource;
+import io.waystation.launcherapi.Machine;
+import io.waystation.system.server.TestMachine;
 
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -26,6 +29,10 @@ public final class WarmHost implements NodeHost {
     /** No process has this id, so {@code waystation stop} cannot signal the test's JVM. */
     private static final long NO_PROCESS = Integer.MAX_VALUE;
 
+    /** A busy machine must not fail an orderly stop. */
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(150);
+
+    private final Machine machine;
     private final CompletableFuture<?> signal;
     private final NodeLog log;
     private final HomeLock lock = new HomeLock();
@@ -34,7 +41,8 @@ public final class WarmHost implements NodeHost {
     /** Unwinds the thread that runs the node, where a process would simply end. */
     private static final class Ended extends RuntimeException {}
 
-    private WarmHost(CompletableFuture<?> signal, PrintStream output) {
+    private WarmHost(Machine machine, CompletableFuture<?> signal, PrintStream output) {
+        this.machine = machine;
         this.signal = signal;
         log = new NodeLog(output);
     }
@@ -46,11 +54,17 @@ public final class WarmHost implements NodeHost {
      * @return the exit code, once the node has released its home
      */
     public static CompletableFuture<Integer> start(
-            Path home, Path output, Map<String, String> overrides, CompletableFuture<?> signal)
+            Path home,
+            Path output,
+            Map<String, String> overrides,
+            Duration clockOffset,
+            CompletableFuture<?> signal)
             throws IOException {
         PrintStream out = new PrintStream(output.toFile(), StandardCharsets.UTF_8);
+        Machine machine = new TestMachine(clockOffset, Duration.ZERO);
         return CompletableFuture.supplyAsync(
-                () -> runUntilExit(new Home(home), overrides, signal, out), WarmHost::startThread);
+                () -> runUntilExit(new Home(home), overrides, machine, signal, out),
+                WarmHost::startThread);
     }
 
     private static void startThread(Runnable work) {
@@ -62,12 +76,13 @@ public final class WarmHost implements NodeHost {
     private static int runUntilExit(
             Home home,
             Map<String, String> overrides,
+            Machine machine,
             CompletableFuture<?> signal,
             PrintStream out) {
         try (out) {
             int code = RESTART;
             while (code == RESTART) {
-                code = new WarmHost(signal, out).run(home, overrides, out);
+                code = new WarmHost(machine, signal, out).run(home, overrides, out);
             }
             return code;
         }
@@ -106,6 +121,16 @@ public final class WarmHost implements NodeHost {
     @Override
     public BundleSource bundles() {
         return SharedBundles.load();
+    }
+
+    @Override
+    public Machine machine() {
+        return machine;
+    }
+
+    @Override
+    public Duration stopTimeout() {
+        return STOP_TIMEOUT;
     }
 
     @Override

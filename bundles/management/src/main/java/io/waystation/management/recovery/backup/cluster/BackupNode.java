@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -51,7 +52,8 @@ public record BackupNode(
         Predicate<KeyValues> hasRestore,
         Predicate<String> isOutdatedMirror,
         Consumer<ClusterRun> audit,
-        InstantSource clock) {
+        InstantSource clock,
+        LongSupplier monotonicNs) {
     String id() {
         return transport.self().value();
     }

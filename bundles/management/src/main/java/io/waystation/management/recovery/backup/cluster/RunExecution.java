@@ -57,20 +57,17 @@ final class RunExecution {
     /** Why each group that has no new copy could not be copied. */
     private final Map<String, Text> failures = new TreeMap<>();
 
-    /** The property exists for tests. */
-    private final long stallSMax =
-            Long.getLong("waystation.backup.stallS", TimeUnit.MINUTES.toSeconds(STALL_MINUTES_MAX));
-
     private volatile List<BrokerGroup> groups = List.of();
 
     /** When the target or a copying node last responded. */
-    private volatile long activeNs = System.nanoTime();
+    private volatile long activeNs;
 
     RunExecution(BackupNode node, Schedule schedule, ClusterRun run, BooleanSupplier isStopping) {
         this.node = node;
         this.schedule = schedule;
         this.run = run;
         this.isStopping = isStopping;
+        activeNs = node.monotonicNs().getAsLong();
     }
 
     ClusterRun run() {
@@ -103,19 +100,19 @@ final class RunExecution {
     }
 
     private void recordActivity() {
-        activeNs = System.nanoTime();
+        activeNs = node.monotonicNs().getAsLong();
     }
 
     /** Fails the run if its thread is blocked, as it is by a hung mount. Thread-safe. */
     void failIfStalled() {
-        if (System.nanoTime() - activeNs > TimeUnit.SECONDS.toNanos(stallSMax)
+        if (node.monotonicNs().getAsLong() - activeNs > TimeUnit.MINUTES.toNanos(STALL_MINUTES_MAX)
                 && RunLedger.in(node.shared().current()).isRunning(run.id())) {
             recordFailure(
                     Text.of(
                             "BACKUP_STALLED",
                             "The backup made no progress for {0} seconds. Check the target on node"
                                     + " {1}, and restart that node if its next backup hangs too",
-                            stallSMax,
+                            TimeUnit.MINUTES.toSeconds(STALL_MINUTES_MAX),
                             node.id()));
         }
     }
@@ -274,7 +271,7 @@ final class RunExecution {
     private GroupCopy copyOn(String replica, GroupCopier.Request request) {
         long steps = -1;
         long advancedNs = 0;
-        long publishedNs = System.nanoTime() - PUBLISH_INTERVAL_NS;
+        long publishedNs = node.monotonicNs().getAsLong() - PUBLISH_INTERVAL_NS;
         while (true) {
             requireActive();
             GroupCopier.Status status = node.calls().call(replica, GroupCopier.COPY, request);
@@ -282,7 +279,7 @@ final class RunExecution {
             if (status.result() != null) {
                 return status.result();
             }
-            long nowNs = System.nanoTime();
+            long nowNs = node.monotonicNs().getAsLong();
             if (status.steps() != steps) {
                 steps = status.steps();
                 advancedNs = nowNs;
