@@ -53,10 +53,14 @@ final class Branches implements QueueBranches {
 
     @Override
     public CompletionStage<Void> commit(Id branch, boolean isOnePhase) {
-        return calls.request(
-                        "xa_commit",
-                        JmsOperation.XA_COMMIT,
-                        () -> withToken(branch).with(JmsField.ONE_PHASE, isOnePhase))
+        if (isOnePhase) {
+            // No client replays it, and a token could take a reused id's work for done.
+            return calls.request(
+                    "xa_commit",
+                    JmsOperation.XA_COMMIT,
+                    () -> naming(branch).with(JmsField.ONE_PHASE, true));
+        }
+        return calls.request("xa_commit", JmsOperation.XA_COMMIT, () -> withToken(branch))
                 .thenRun(() -> committed.put(streamOf(branch), textOf(branch)));
     }
 

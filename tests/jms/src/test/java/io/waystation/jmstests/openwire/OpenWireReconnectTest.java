@@ -39,6 +39,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
@@ -182,6 +183,47 @@ class OpenWireReconnectTest extends OpenWireFixture {
         }
 
         expectInQueue(numbers(0, 3));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void anXidThatIsReusedAfterAReconnectIsStoredOrRefused(boolean wasOnePhase) throws Exception {
+        Xid xid = new TestXid();
+        XASession worker = xaSession("failover:(tcp://127.0.0.1:" + relay.port() + ")");
+        XAResource resource = worker.getXAResource();
+        sendIn(worker, xid, XAResource.TMNOFLAGS, "first");
+        if (!wasOnePhase) {
+            resource.prepare(xid);
+        }
+        resource.commit(xid, wasOnePhase);
+        dropSockets();
+        awaitReplay(worker);
+
+        sendIn(worker, xid, XAResource.TMNOFLAGS, "second");
+
+        if (wasOnePhase) {
+            resource.commit(xid, true);
+            expectInQueue("first", "second");
+        } else {
+            assertThrows(XAException.class, () -> resource.commit(xid, true));
+            expectInQueue("first");
+        }
+    }
+
+    @Test
+    void aOnePhaseCommitWhoseResponseIsLostIsNotReplayed() throws Exception {
+        Xid xid = new TestXid();
+        XASession worker = xaSession("failover:(tcp://127.0.0.1:" + relay.port() + ")");
+        sendIn(worker, xid, XAResource.TMNOFLAGS, "once");
+        relay.hold(TcpRelay.Direction.BACKWARD);
+        Future<?> committing = inBackground(() -> worker.getXAResource().commit(xid, true));
+        expectInQueue("once");
+
+        dropSockets();
+
+        assertThrows(ExecutionException.class, committing::get);
+        awaitReplay(worker);
+        expectInQueue();
     }
 
     /** The client's next acknowledgement also counts what it received on the former socket. */

@@ -21,8 +21,8 @@ public interface QueueBranches {
     CompletionStage<Void> prepare(Id branch);
 
     /**
-     * Commits a branch. A client may replay the whole branch after a takeover: its work is then
-     * refused, and this call succeeds again.
+     * Commits a branch. A client may replay a whole prepared branch after a takeover: its work is
+     * then refused, and this call succeeds again. A one-phase commit must not be replayed.
      */
     CompletionStage<Void> commit(Id branch, boolean isOnePhase);
 
