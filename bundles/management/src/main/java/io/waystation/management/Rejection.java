@@ -26,6 +26,10 @@ public enum Rejection {
             Reason.INVALID, "Pairing needs all nodes, but {0} do not respond. Start them"),
     PLUGIN_NOT_WRITTEN(Reason.FAILED, "Cannot write the plugin: {0}"),
     SHUTTING_DOWN(Reason.FAILED, "The node is shutting down"),
+    SITE_FORMING(
+            Reason.INVALID,
+            "A node has not joined its cluster yet. Start all nodes, and check 'waystation cluster"
+                    + " status'"),
     SITE_NAME_FIXED(
             Reason.INVALID, "This cluster is site {0}, and a site's name cannot change", "site"),
     SITE_NOT_READY(Reason.FAILED, "This node is starting or stopping; try again"),

@@ -16,7 +16,6 @@ import io.waystation.migration.remote.Links;
 import io.waystation.migration.route.MergedRoutes;
 import io.waystation.migration.state.Migration;
 import io.waystation.migration.state.MigrationStore;
-import io.waystation.spi.cluster.ClusterFeatures;
 import io.waystation.spi.text.Text;
 
 import java.time.InstantSource;
@@ -39,12 +38,7 @@ public final class MigrationFeature implements ManagementFeature {
         node.onStop(links::close);
         node.publish(RouteOverlay.class, new MergedRoutes(store, links));
         MoveDriver driver =
-                new MoveDriver(
-                        store,
-                        links,
-                        node.get(Duty.class),
-                        node.get(InstantSource.class),
-                        node.get(ClusterFeatures.class));
+                new MoveDriver(store, links, node.get(Duty.class), node.get(InstantSource.class));
         node.onStarted(driver::start);
         node.onStop(driver::close);
         node.alarms(driver);

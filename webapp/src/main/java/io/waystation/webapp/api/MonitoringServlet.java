@@ -15,7 +15,6 @@ import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.Function;
 
 /** Serves the metrics and the health checks. Thread-safe. */
@@ -50,18 +49,9 @@ public final class MonitoringServlet extends HttpServlet {
         switch (request.getRequestURI().substring(request.getContextPath().length())) {
             case "/metrics" -> metrics(request, response);
             case "/health/live" -> health(response, null);
-            case "/health/ready" -> health(response, notReadyReason(request).orElse(null));
+            case "/health/ready" -> health(response, monitoring.notReadyReason().orElse(null));
             default -> response.setStatus(HttpServletResponse.SC_NOT_FOUND);
         }
-    }
-
-    private Optional<String> notReadyReason(HttpServletRequest request) {
-        return monitoring
-                .notReadyReason()
-                .or(() ->
-                        "rollingUpdate".equals(request.getQueryString())
-                                ? monitoring.updateObstacle()
-                                : Optional.empty());
     }
 
     private static void health(HttpServletResponse response, @Nullable String problem)

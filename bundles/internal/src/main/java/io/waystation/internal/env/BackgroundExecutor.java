@@ -1,6 +1,7 @@
 package io.waystation.internal.env;
 
 import io.waystation.spi.env.SerialExecutor;
+
 import org.jspecify.annotations.Nullable;
 
 import java.time.Duration;

@@ -5,10 +5,7 @@ import io.waystation.internal.store.BackupSettings;
 import io.waystation.internal.store.RestoredGroup;
 import io.waystation.internal.store.StagedRestore;
 import io.waystation.internal.transport.NodeTransport;
-import io.waystation.management.core.rpc.NodeCalls;
-import io.waystation.management.core.state.LocalSettings;
 import io.waystation.management.core.state.PeriodicRefresh;
-import io.waystation.management.recovery.site.LinkSetup;
 import io.waystation.management.recovery.transfer.Attachments;
 import io.waystation.management.recovery.transfer.SettingsBackup;
 
@@ -25,9 +22,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * Imports restored settings, serves the pairing of a disaster-recovery link, and starts the
- * management service for scheduled node backups, with or without a console. It starts nothing on a
- * node that needs none of these.
+ * Imports restored settings, and starts the management service for scheduled node backups, with or
+ * without a console. It starts nothing on a node that needs neither.
  */
 @Component(
         service = {},
@@ -60,14 +56,12 @@ public final class DataProtection {
             Settings settings,
             BundleContext context,
             @Reference ServiceReference<Management> reference,
-            @Reference NodeTransport transport,
-            @Reference NodeCalls calls) {
+            @Reference NodeTransport transport) {
 
         this.context = context;
         this.reference = reference;
         this.transport = transport;
         data = Path.of(settings.data_folder());
-        new LinkSetup(new LocalSettings(context), data).serve(calls);
         // A staged restore needs the management service to learn whether it was decided, and
         // node backups need its scheduler.
         if (isRestoring()

@@ -7,7 +7,6 @@ import io.waystation.management.ManagementException;
 import io.waystation.management.core.metadata.NodeMetadata;
 import io.waystation.management.core.state.Controller;
 import io.waystation.management.core.state.SecretFile;
-import io.waystation.management.lifecycle.upgrade.UpgradeFeature;
 import io.waystation.management.recovery.backup.cluster.ClusterBackupService;
 
 import org.osgi.framework.BundleContext;
@@ -58,7 +57,6 @@ public final class ManagementActivation {
         Path data = Path.of(settings.data_folder());
         if (ClusterBackupService.wasScheduled(data)
                 || Files.exists(data.resolve(MARKER))
-                || UpgradeFeature.hasUnfinishedRestart(data)
                 || Features.haveBackgroundWork(metadata.store().view().stored())) {
             start(context, management);
         }

@@ -13,7 +13,6 @@ import io.waystation.management.recovery.site.LocalSite;
 import io.waystation.management.recovery.transfer.MirroredSections;
 import io.waystation.management.recovery.transfer.PairingScope;
 import io.waystation.management.recovery.transfer.SiteSettings;
-import io.waystation.spi.cluster.ClusterFeatures;
 
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
@@ -102,7 +101,6 @@ public final class PairedSite {
                                 Optional.of(new Controller(context)).filter(_ -> isCluster),
                                 sites::current,
                                 node.get(LocalSite.class)::sharesBridges),
-                        node.get(ClusterFeatures.class),
                         node.get(LocalSite.class).audit(),
                         InstantSource.system());
         scope = new PairingScope(node.get(KeyValueCache.class), sites, shared);

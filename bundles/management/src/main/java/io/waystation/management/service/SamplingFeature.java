@@ -1,7 +1,6 @@
 package io.waystation.management.service;
 
 import io.waystation.internal.tls.NodeTls;
-import io.waystation.internal.topology.ClusterTopology;
 import io.waystation.internal.transport.NodeTransport;
 import io.waystation.management.cluster.Nodes;
 import io.waystation.management.cluster.RestartCoordinator;
@@ -65,7 +64,7 @@ final class SamplingFeature implements ManagementFeature {
                 node.get(NodeLookup.class)::isStopping,
                 () -> Math.max(1, transport.nodes().size()));
         monitoring.watchLockout(node.get(NodeAccess.class)::lockout);
-        monitoring.watchUpdate(node.add(stopGuard(node))::holdsUpdate);
+        node.add(stopGuard(node));
         monitoring.watchJms(history.traffic().jms()::latest);
         monitoring.watchProbes(node.get(NodeProbes.class));
         node.onStop(monitoring::close);
@@ -87,7 +86,6 @@ final class SamplingFeature implements ManagementFeature {
                 node.get(GroupReader.class),
                 node.get(NodeCalls.class),
                 node.get(RestartCoordinator.class),
-                node.get(ClusterTopology.class),
                 node.get(NodeLookup.class)::isStopping);
     }
 

@@ -21,7 +21,6 @@ import io.waystation.management.security.directory.Directory;
 import io.waystation.management.security.directory.LdapSignIn;
 import io.waystation.management.security.oidc.OidcConfiguration;
 import io.waystation.management.security.oidc.OpenIdConnect;
-import io.waystation.spi.cluster.ClusterFeatures;
 
 import java.time.InstantSource;
 import java.util.List;
@@ -83,7 +82,6 @@ final class SignInFeature implements ManagementFeature {
                         new OidcConfiguration(
                                 user.get(ActionContext.class),
                                 store,
-                                user.get(ClusterFeatures.class),
                                 user.get(Consoles.class)::urls));
     }
 }

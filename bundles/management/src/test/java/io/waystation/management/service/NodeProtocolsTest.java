@@ -26,6 +26,8 @@ import java.util.Optional;
 
 /** Tests which installations open the ports of protocol plugins without being asked. */
 final class NodeProtocolsTest {
+    private static final FeatureLevel NEW = FeatureLevel.LATEST;
+    private static final FeatureLevel OLD = new FeatureLevel(2);
     private static final String KEY = Setting.PROTOCOLS.key();
 
     @TempDir Path directory = Path.of("");
@@ -51,28 +53,27 @@ final class NodeProtocolsTest {
 
     @Test
     void newInstallationListens() throws IOException {
-        assertTrue(node("alone", FeatureLevel.V4, true).isEnabled("grpc"));
-        NodeProtocols member = node("member", FeatureLevel.V1, false);
+        assertTrue(node("alone", NEW, true).isEnabled("grpc"));
+        NodeProtocols member = node("member", NEW, false);
         assertFalse(member.isEnabled("grpc"), "the cluster may be an upgraded one");
         store.set(1, Map.of());
         store.publish();
         assertTrue(member.isEnabled("grpc"));
-        assertTrue(
-                node("member", FeatureLevel.V4, false).isEnabled("grpc"), "also without a leader");
+        assertTrue(node("member", NEW, false).isEnabled("grpc"), "also without a leader");
         assertEquals(Map.of(), store.state.keyValues().values());
     }
 
     @Test
     void upgradedStandaloneNodeStaysClosedAfterFinalization() throws IOException {
-        assertFalse(node("alone", FeatureLevel.V2, true).isEnabled("grpc"));
-        assertFalse(node("alone", FeatureLevel.V4, true).isEnabled("grpc"));
+        assertFalse(node("alone", OLD, true).isEnabled("grpc"));
+        assertFalse(node("alone", NEW, true).isEnabled("grpc"));
     }
 
     @Test
     void onlyAnUpgradeLeavesJmsLinksToOperators() throws IOException {
-        assertEquals("administrator", linkRole("new", FeatureLevel.V4));
-        assertEquals("operator", linkRole("old", FeatureLevel.V2));
-        assertEquals("operator", linkRole("old", FeatureLevel.V4));
+        assertEquals("administrator", linkRole("new", NEW));
+        assertEquals("operator", linkRole("old", OLD));
+        assertEquals("operator", linkRole("old", NEW));
 
         KeyValueCache finalized = store("old");
         finalized.change(_ -> Map.of(Setting.JMS_LINK_ROLE.key(), "administrator"));
@@ -91,13 +92,12 @@ final class NodeProtocolsTest {
     @Test
     void upgradedClusterAndItsLaterNodesWaitForTheOperator() throws IOException {
 
-        assertFalse(node("old", FeatureLevel.V2, false).isEnabled("grpc"));
+        assertFalse(node("old", OLD, false).isEnabled("grpc"));
         store.publish();
         assertEquals(KeyValues.EMPTY, store.state.keyValues());
 
         store.set(1, Map.of());
-        List<NodeProtocols> nodes =
-                List.of(node("old", FeatureLevel.V4, false), node("new", FeatureLevel.V4, false));
+        List<NodeProtocols> nodes = List.of(node("old", NEW, false), node("new", NEW, false));
         store.publish();
         assertEquals(
                 Map.of(KEY, "none", Setting.JMS_LINK_ROLE.key(), "operator"),

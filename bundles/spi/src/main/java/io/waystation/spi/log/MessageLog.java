@@ -17,8 +17,8 @@ import java.util.stream.LongStream;
  * read. Methods may block on disk I/O. After a {@code FATAL} error the disk state is unknown and
  * the replica must stop.
  *
- * <p>Frames that have been applied to the
- * store are committed, and suffix truncation never removes them.
+ * <p>Frames that have been applied to the store are committed, and suffix truncation never removes
+ * them.
  */
 @ProviderType
 public interface MessageLog {

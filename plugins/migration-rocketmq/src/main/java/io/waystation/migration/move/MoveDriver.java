@@ -15,8 +15,6 @@ import io.waystation.migration.state.Placement;
 import io.waystation.migration.state.Placement.Stage;
 import io.waystation.migration.state.Side;
 import io.waystation.spi.alarm.ReplicaAlarm;
-import io.waystation.spi.cluster.ClusterFeatures;
-import io.waystation.spi.cluster.FeatureLevel;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -57,7 +55,6 @@ public final class MoveDriver implements NodeAlarmSource, AutoCloseable {
     private final Links links;
     private final Duty duty;
     private final InstantSource clock;
-    private final ClusterFeatures features;
     private final OldQueues oldQueues = new OldQueues();
     private final BackgroundExecutor executor =
             new BackgroundExecutor("migration-driver", 4, LOG::error);
@@ -71,13 +68,7 @@ public final class MoveDriver implements NodeAlarmSource, AutoCloseable {
     private long nextNs = System.nanoTime();
     private volatile List<ReplicaAlarm> alarms = List.of();
 
-    public MoveDriver(
-            MigrationStore store,
-            Links links,
-            Duty duty,
-            InstantSource clock,
-            ClusterFeatures features) {
-        this.features = features;
+    public MoveDriver(MigrationStore store, Links links, Duty duty, InstantSource clock) {
         this.store = store;
         this.links = links;
         this.duty = duty;
@@ -152,11 +143,6 @@ public final class MoveDriver implements NodeAlarmSource, AutoCloseable {
     }
 
     private void adjustOldQueues(Migration migration, Survey survey) {
-        // An older node would keep offering the queues, and its consumers would share them
-        // differently.
-        if (!features.isEnabled(FeatureLevel.V5)) {
-            return;
-        }
         Map<String, Placement> changes = oldQueues.check(migration, survey);
         if (!changes.isEmpty()) {
             store.place(migration, changes);

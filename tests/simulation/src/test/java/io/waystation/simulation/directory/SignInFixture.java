@@ -22,7 +22,6 @@ import io.waystation.management.security.directory.Directory;
 import io.waystation.management.security.directory.LdapSignIn;
 import io.waystation.management.security.oidc.OidcConfiguration;
 import io.waystation.management.security.oidc.OpenIdConnect;
-import io.waystation.spi.cluster.ClusterFeatures;
 
 import java.nio.file.Path;
 import java.time.Duration;
@@ -58,16 +57,13 @@ final class SignInFixture implements AutoCloseable {
         directory = new Directory(shared, clock);
         Session root = Session.delegated("root", Grant.of(Role.ADMINISTRATOR), "test", nowMs.get());
         SessionContext context = new SessionContext(root, guard);
-        ldap = new LdapSignIn(context, shared, ClusterFeatures.latest());
-        outbound = new OutboundSettings(context, shared, ClusterFeatures.latest());
-        oidc = new OidcConfiguration(context, shared, ClusterFeatures.latest(), List::of);
+        ldap = new LdapSignIn(context, shared);
+        outbound = new OutboundSettings(context, shared);
+        oidc = new OidcConfiguration(context, shared, List::of);
         provider = new OpenIdConnect(shared::current, clock);
         roles =
                 new LimitedRoles(
-                        context,
-                        shared,
-                        ClusterFeatures.latest(),
-                        new ExternalUsers(List.of(directory), guard, sessions));
+                        context, shared, new ExternalUsers(List.of(directory), guard, sessions));
     }
 
     void advance(Duration time) {

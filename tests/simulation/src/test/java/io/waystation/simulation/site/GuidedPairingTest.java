@@ -67,7 +67,7 @@ final class GuidedPairingTest {
         assertTrue(nodes.accepts("a1"));
 
         nodes.set("a1", "leaseMs", "10s");
-        assertEquals("[]", nodes.join("b1", token).path("restart").toString());
+        assertEquals("b", nodes.join("b1", token).path("site").asText());
         assertRefused("already used this token", () -> nodes.join("c1", token));
         assertEquals(Map.of(), nodes.configuration("c1").settings());
         nodes.await(

@@ -9,7 +9,6 @@ import io.waystation.internal.cluster.UpgradeChoice;
 import io.waystation.internal.file.Marker;
 import io.waystation.internal.site.SiteConfiguration;
 import io.waystation.launcher.cli.GlobalOptions;
-import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.spi.text.Text;
 
 import org.jspecify.annotations.Nullable;
@@ -70,9 +69,6 @@ final class FinalizeOptions {
 
     /** Before the rolling restart, the node does not know the choices of the installed release. */
     private List<UpgradeChoice> predict(ApiClient client, JsonNode status) {
-        if (status.path("supportedLevel").asInt() < FeatureLevel.V3.number()) {
-            return List.of();
-        }
         Map<String, String> settings = new HashMap<>();
         client.get("/dr/settings")
                 .path("settings")
@@ -90,9 +86,7 @@ final class FinalizeOptions {
         if (hasExposedNode(client) && !hasAccessControl(client)) {
             open.add(UpgradeChoice.ACCESS_CONTROL);
         }
-        if (status.path("featureLevel").asInt() >= FeatureLevel.V3.number()) {
-            open.add(UpgradeChoice.ofGrpcNamespaces());
-        }
+        open.add(UpgradeChoice.ofGrpcNamespaces());
         return open;
     }
 

@@ -53,7 +53,7 @@ final class RollingUpgradeCommand extends ConsoleCommand {
         unanswered.forEach(err()::println);
         err().flush();
         String interrupted = "The upgrade was interrupted. Run it again to restart ";
-        rolling.upgrade(
+        rolling.run(
                 this,
                 client,
                 new Restart(PATH, Map.of("all", all), interrupted, this::show),

@@ -17,7 +17,6 @@ import picocli.CommandLine.Parameters;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Supplier;
 
@@ -68,8 +67,7 @@ public final class DrCommand extends CommandGroup {
                 "lagBytes",
                 "lagSeconds",
                 "detail");
-        // A node of the previous release does not report the loss.
-        if (!command.isJson() && !command.isPiped() && links.path(0).has("failoverLoss")) {
+        if (!command.isJson() && !command.isPiped() && !links.isEmpty()) {
             command.out().println();
             command.print(links, "group", "mode", "modeInForce", "failoverLoss", "failoverDetail");
         }
@@ -244,22 +242,21 @@ public final class DrCommand extends CommandGroup {
         @Override
         public void run(ApiClient client) {
             Map<String, String> body =
-                    new HashMap<>(
-                            Map.of(
-                                    "site",
-                                    site,
-                                    "mirror",
-                                    mirror,
-                                    "mirrorNodes",
-                                    mirrorNodes,
-                                    "groups",
-                                    groups,
-                                    "witness",
-                                    witness));
-            // A node of the previous release rejects these fields.
-            if (!mode.isEmpty() || !mirrorLoss.isEmpty()) {
-                body.putAll(Map.of("mode", mode, "mirrorLoss", mirrorLoss));
-            }
+                    Map.of(
+                            "site",
+                            site,
+                            "mirror",
+                            mirror,
+                            "mirrorNodes",
+                            mirrorNodes,
+                            "groups",
+                            groups,
+                            "witness",
+                            witness,
+                            "mode",
+                            mode,
+                            "mirrorLoss",
+                            mirrorLoss);
             JsonNode created = client.post("/dr/pair", body);
             out().println(isJson() ? created.toString() : created.path("token").asText());
             out().flush();
@@ -292,8 +289,8 @@ public final class DrCommand extends CommandGroup {
                     return;
                 }
                 JsonNode joined = client.post("/dr/join", body);
-                if (isJson() || isPiped() || !joined.path("restart").isEmpty()) {
-                    printOne(joined, "site", "restart");
+                if (isJson() || isPiped()) {
+                    printOne(joined, "site");
                 } else {
                     out().println(
                                     asWitness
@@ -303,12 +300,7 @@ public final class DrCommand extends CommandGroup {
                                                     + ".");
                     out().flush();
                 }
-                err().println(
-                                joined.path("restart").isEmpty()
-                                        ? "Next, run 'waystation dr progress --wait' at either"
-                                                + " site."
-                                        : "Next, restart these nodes, then the nodes of the primary"
-                                                + " site.");
+                err().println("Next, run 'waystation dr progress --wait' at either site.");
             } catch (IOException e) {
                 throw new StartException("Cannot read the token: " + FileErrors.describe(e), e);
             }

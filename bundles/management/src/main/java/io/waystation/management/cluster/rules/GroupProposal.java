@@ -46,7 +46,7 @@ record GroupProposal(List<RulesReport> hosts, SiteRules site) {
     /**
      * Returns the topic policies of a new group, by key.
      *
-     * @param isUpgraded whether an earlier release has created the installation
+     * @param isUpgraded whether the installation is older than topic policies
      */
     Map<String, DataSetting> firstPolicies(boolean isUpgraded) {
         Map<String, DataSetting> policies = site.policies();

@@ -9,14 +9,13 @@ import io.waystation.internal.settings.data.DataSettings;
 import io.waystation.internal.site.SiteConfiguration;
 import io.waystation.internal.site.SiteConfigurations;
 import io.waystation.internal.transport.NodeTransport;
+import io.waystation.management.core.conversion.HomeOrigin;
 import io.waystation.management.core.state.Controller;
 import io.waystation.management.core.state.LocalSettings;
 import io.waystation.management.security.acl.NodeAccess;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.alarm.ReplicaAlarm;
-import io.waystation.spi.cluster.ClusterFeatures;
-import io.waystation.spi.cluster.FeatureLevel;
 
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
@@ -58,8 +57,7 @@ public final class NodeRules implements DataSettings, NodeAlarmSource {
     private final FileChanges.Start start;
     private final SiteConfigurations sites;
     private final FileChanges file;
-    private final ClusterFeatures features;
-    private final FeatureLevel levelAtStart;
+    private final boolean predatesPolicies;
     private final RulesExchange exchange;
     private final MetadataSource.Subscription subscription;
     private final BackgroundExecutor executor =
@@ -93,8 +91,7 @@ public final class NodeRules implements DataSettings, NodeAlarmSource {
             @Reference SiteConfigurations sites,
             @Reference NodeAccess access) {
         this.sites = sites;
-        features = transport.features();
-        levelAtStart = features.level();
+        predatesPolicies = HomeOrigin.predatesPolicies(transport.features());
         Map<String, String> values = new LocalSettings(context).explicit();
         values.keySet().retainAll(DataKeys.DEFAULTS.keySet());
         start =
@@ -127,7 +124,7 @@ public final class NodeRules implements DataSettings, NodeAlarmSource {
         boolean knowsSite = proposal.site().complete();
         Map<String, DataSetting> values = proposal.seed(isNew);
         if (isNew) {
-            values.putAll(proposal.firstPolicies(isUpgraded()));
+            values.putAll(proposal.firstPolicies(predatesPolicies));
         }
         return new Seed(
                 values, isNew ? knowsSite || knowsRunningPeers : knowsSite && knowsOtherSite);
@@ -153,13 +150,6 @@ public final class NodeRules implements DataSettings, NodeAlarmSource {
         // This node's report may not list a replica that is just being opened.
         Stream<RulesReport> here = Stream.concat(Stream.of(own), site.hosting(group.value()));
         return new GroupProposal(Stream.concat(here, other.hosting(group.value())).toList(), site);
-    }
-
-    /** A new cluster goes from level 1 straight to the latest, once its nodes have met. */
-    private boolean isUpgraded() {
-        return levelAtStart.equals(FeatureLevel.V2)
-                || levelAtStart.equals(FeatureLevel.V3)
-                || features.isUpgradedFromFirstRelease();
     }
 
     private SiteRules otherSite() {

@@ -1,6 +1,5 @@
 package io.waystation.management.cluster.stop;
 
-import io.waystation.internal.topology.ClusterTopology;
 import io.waystation.management.cluster.RestartCoordinator;
 import io.waystation.management.cluster.stop.StopTurns.Intent;
 import io.waystation.management.core.connect.BrokerGroup;
@@ -27,14 +26,10 @@ public final class StopGuard {
             new NodeCall<>("node.stopIntent", String.class, Intent.class, Duration.ofSeconds(2))
                     .readOnly();
 
-    /** The only release whose Helm chart stops a node without asking it. */
-    private static final String UNGUARDED_RELEASE = "1.1.";
-
     private final LocalNode self;
     private final GroupReader reader;
     private final NodeCalls calls;
     private final RestartCoordinator restarts;
-    private final ClusterTopology topology;
     private final StopTurns turns = new StopTurns(System::nanoTime);
 
     /**
@@ -50,13 +45,11 @@ public final class StopGuard {
             GroupReader reader,
             NodeCalls calls,
             RestartCoordinator restarts,
-            ClusterTopology topology,
             BooleanSupplier isStopping) {
         this.self = self;
         this.reader = reader;
         this.calls = calls;
         this.restarts = restarts;
-        this.topology = topology;
         calls.serve(INTENT, _ -> isStopping.getAsBoolean() ? Intent.STOPPING : turns.intent());
     }
 
@@ -93,20 +86,6 @@ public final class StopGuard {
                         .anyMatch(
                                 replica -> replica.node().equals(self.id()) && isPresent(replica));
         return (reading.view() != null || serves) && absent(reading.groups()).findAny().isPresent();
-    }
-
-    /**
-     * Returns whether an update would now stop a node of 1.1.0 that the cluster needs. Such a node
-     * cannot object, so the updated ones must hold the update. Does not block.
-     */
-    public boolean holdsUpdate(List<BrokerGroup> groups) {
-        List<String> absent = absent(groups).toList();
-        return !absent.isEmpty()
-                && topology.current().nodes().values().stream()
-                        .anyMatch(node ->
-                                node.version().startsWith(UNGUARDED_RELEASE)
-                                        && !node.id().value().equals(self.id())
-                                        && !absent.contains(node.id().value()));
     }
 
     private Stream<String> absent(List<BrokerGroup> groups) {

@@ -11,8 +11,6 @@ import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.Rejection;
 import io.waystation.management.Role;
 import io.waystation.management.core.state.KeyValueCache;
-import io.waystation.spi.cluster.ClusterFeatures;
-import io.waystation.spi.cluster.FeatureLevel;
 
 import org.jspecify.annotations.Nullable;
 
@@ -30,17 +28,11 @@ public final class LimitedRoles {
 
     private final ActionContext context;
     private final KeyValueCache store;
-    private final ClusterFeatures features;
     private final ExternalUsers external;
 
-    public LimitedRoles(
-            ActionContext context,
-            KeyValueCache store,
-            ClusterFeatures features,
-            ExternalUsers external) {
+    public LimitedRoles(ActionContext context, KeyValueCache store, ExternalUsers external) {
         this.context = context;
         this.store = store;
-        this.features = features;
         this.external = external;
     }
 
@@ -75,19 +67,13 @@ public final class LimitedRoles {
      * Creates or replaces a role. Open sessions follow it at once.
      *
      * @param seen the role as the administrator last saw it; null for a new one
-     * @throws ManagementException INVALID for a bad value; CONFLICT if the role has changed since,
-     *     or below feature level 4
+     * @throws ManagementException INVALID for a bad value; CONFLICT if the role has changed since
      */
     public void save(@Nullable LimitedRole seen, LimitedRole desired) {
         context.change(
                 PUT_ROLE,
                 new Change(desired.name(), seen == null ? "" : seen.text(), desired.text()),
                 () -> {
-                    if (!features.isEnabled(FeatureLevel.V4)) {
-                        throw new ManagementException(
-                                Reason.CONFLICT,
-                                features.obstacle(FeatureLevel.V4, "A limited role"));
-                    }
                     desired.validate();
                     store.change(stored -> replacement(stored, seen, desired));
                 });

@@ -6,8 +6,8 @@ import io.waystation.internal.store.BackupSettings;
 import io.waystation.internal.transport.NodeTransport;
 import io.waystation.management.core.audit.AuditStore;
 import io.waystation.management.core.audit.ResultCodes;
-import io.waystation.management.core.compat.UpgradeDefaults;
-import io.waystation.management.core.compat.UpgradingStorage;
+import io.waystation.management.core.conversion.UpgradeDefaults;
+import io.waystation.management.core.conversion.UpgradingStorage;
 import io.waystation.management.core.state.CipherSource;
 import io.waystation.management.core.state.Controller;
 import io.waystation.management.core.state.DamageAlarms;
@@ -78,7 +78,7 @@ public final class NodeMetadata implements NodeAlarmSource, AutoCloseable {
             SecretCipher cipher) {
         this.data = data;
         ImageStorage storage =
-                new UpgradingStorage(data, cluster.isEmpty(), features, this::database, damage);
+                new UpgradingStorage(data, cluster.isEmpty(), this::database, damage);
         store =
                 new KeyValueCache(
                         new StartupImage(data, cluster.isEmpty()).load(storage),

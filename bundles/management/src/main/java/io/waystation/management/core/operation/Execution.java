@@ -49,11 +49,6 @@ public final class Execution {
         return entry.input();
     }
 
-    /** Returns whether the operation outlasts this node's process. */
-    public boolean isStored() {
-        return ledger.isStored(operation());
-    }
-
     private boolean isStopping() {
         return stopping.getCount() == 0;
     }

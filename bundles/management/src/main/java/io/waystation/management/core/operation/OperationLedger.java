@@ -7,7 +7,6 @@ import io.waystation.management.core.operation.OperationStore.Entry;
 import io.waystation.management.core.state.KeyValueCache;
 import io.waystation.spi.cluster.ClusterFeatures;
 import io.waystation.spi.cluster.ClusterId;
-import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.spi.text.Text;
 
 import java.time.InstantSource;
@@ -57,11 +56,6 @@ public final class OperationLedger {
     /** Removes a source whose plugin stops. */
     public void forget(OperationSource source) {
         sources.remove(source);
-    }
-
-    /** Returns whether new operations are stored for all nodes, which takes feature level 4. */
-    public boolean isShared() {
-        return features.isEnabled(FeatureLevel.V4);
     }
 
     /** Returns the operations in progress and then the others, each newest first. */
@@ -145,13 +139,6 @@ public final class OperationLedger {
         requireLocks(shared.current(), type, subject);
     }
 
-    /**
-     * Checks a new local operation again, so that of two nodes that start together, one notices.
-     */
-    void recheckLocks(Operation operation) {
-        requireNone(conflicts(observed(shared.current()), operation.locks()));
-    }
-
     private static void requireNone(List<Text> conflicts) {
         if (!conflicts.isEmpty()) {
             throw new ManagementException(Reason.CONFLICT, conflicts.getFirst());
@@ -207,22 +194,15 @@ public final class OperationLedger {
 
     /** Stores a new operation, and acquires its locks in the same compare-and-set. */
     void add(Entry entry) {
-        store.change(
-                isShared(),
-                (values, entries) -> {
-                    requireLocks(values, entry.operation().type(), entry.operation().subject());
-                    return Stream.concat(current(entries.stream(), values), Stream.of(entry))
-                            .toList();
-                });
+        store.change((values, entries) -> {
+            requireLocks(values, entry.operation().type(), entry.operation().subject());
+            return Stream.concat(current(entries.stream(), values), Stream.of(entry)).toList();
+        });
     }
 
     void remove(Operation seen) {
-        store.change(
-                isStored(seen),
-                (_, entries) ->
-                        entries.stream()
-                                .filter(entry -> !entry.operation().continues(seen))
-                                .toList());
+        store.change((_, entries) ->
+                entries.stream().filter(entry -> !entry.operation().continues(seen)).toList());
     }
 
     /** Stores a status, and returns false if the operation has ended or has been reassigned. */
@@ -241,28 +221,22 @@ public final class OperationLedger {
         AtomicBoolean isReplaced = new AtomicBoolean();
         Predicate<Entry> applies =
                 entry -> entry.operation().id().equals(id) && condition.test(entry.operation());
-        store.change(
-                store.isShared(id),
-                (values, stored) -> {
-                    List<Entry> entries = current(stored.stream(), values).toList();
-                    isReplaced.set(entries.stream().anyMatch(applies));
-                    return entries.stream()
-                            .map(entry ->
-                                    applies.test(entry)
-                                            ? entry.with(change.apply(entry.operation()))
-                                            : entry)
-                            .toList();
-                });
+        store.change((values, stored) -> {
+            List<Entry> entries = current(stored.stream(), values).toList();
+            isReplaced.set(entries.stream().anyMatch(applies));
+            return entries.stream()
+                    .map(entry ->
+                            applies.test(entry)
+                                    ? entry.with(change.apply(entry.operation()))
+                                    : entry)
+                    .toList();
+        });
         return isReplaced.get();
     }
 
     /** Returns the entries whose end has not been stored. */
     List<Entry> unfinished() {
         return store.running(shared.current()).toList();
-    }
-
-    boolean isStored(Operation operation) {
-        return store.isShared(operation.id());
     }
 
     Job job(Operation operation) {

@@ -87,14 +87,8 @@ public final class OperationRunner implements AutoCloseable {
         Execution execution = reserve(entry);
         try {
             ledger.add(entry);
-            if (!execution.isStored()) {
-                ledger.recheckLocks(entry.operation());
-            }
             return new Claim(this, execution);
         } catch (RuntimeException e) {
-            if (!execution.isStored()) {
-                ledger.remove(entry.operation());
-            }
             release(execution);
             throw e;
         }

@@ -9,14 +9,12 @@ import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiFunction;
 import java.util.stream.Stream;
 
 /**
  * Stores the runner's operations in two shared documents, so that a step does not rewrite the
- * history. One that starts below feature level 4 stays in this node's memory. Thread-safe.
+ * history. Thread-safe.
  */
 final class OperationStore {
     /** The limit is per type, so that frequent backups displace nothing else. */
@@ -28,7 +26,6 @@ final class OperationStore {
             new StoredDocument<>(DocumentType.ENDED_OPERATIONS, Entries.class);
 
     private final KeyValueCache shared;
-    private final AtomicReference<List<Entry>> local = new AtomicReference<>(List.of());
 
     /**
      * A stored operation.
@@ -54,32 +51,16 @@ final class OperationStore {
 
     /** Returns all entries. Those of one type and subject are in the order of their start. */
     Stream<Entry> all(KeyValues values) {
-        return Stream.concat(local(), stored(values).stream());
+        return stored(values).stream();
     }
 
     Stream<Entry> running(KeyValues values) {
-        return Stream.concat(
-                local().filter(entry -> !entry.operation().hasEnded()),
-                read(RUNNING, values).stream());
+        return read(RUNNING, values).stream();
     }
 
-    boolean isShared(String id) {
-        return local().noneMatch(entry -> entry.operation().id().equals(id));
-    }
-
-    /**
-     * Changes the shared or the local entries by compare-and-set. The function may be called again.
-     */
-    void change(boolean isShared, BiFunction<KeyValues, List<Entry>, List<Entry>> change) {
-        if (isShared) {
-            shared.change(values -> changes(values, trimmed(change.apply(values, stored(values)))));
-        } else {
-            local.updateAndGet(entries -> trimmed(change.apply(shared.current(), entries)));
-        }
-    }
-
-    private Stream<Entry> local() {
-        return Objects.requireNonNull(local.get()).stream();
+    /** Changes the entries by compare-and-set. The function may be called again. */
+    void change(BiFunction<KeyValues, List<Entry>, List<Entry>> change) {
+        shared.change(values -> changes(values, trimmed(change.apply(values, stored(values)))));
     }
 
     private static List<Entry> stored(KeyValues values) {

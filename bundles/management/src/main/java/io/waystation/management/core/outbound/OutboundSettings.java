@@ -11,8 +11,6 @@ import io.waystation.management.Rejection;
 import io.waystation.management.Role;
 import io.waystation.management.TestReport;
 import io.waystation.management.core.state.KeyValueCache;
-import io.waystation.spi.cluster.ClusterFeatures;
-import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.spi.text.Text;
 
 import java.io.IOException;
@@ -35,15 +33,13 @@ public final class OutboundSettings {
 
     private final ActionContext context;
     private final KeyValueCache shared;
-    private final ClusterFeatures features;
 
     /** The components of an {@link OutboundRequest} that are not secret. */
     public record OutboundStatus(String proxy, String user, String bypass, String authorities) {}
 
-    public OutboundSettings(ActionContext context, KeyValueCache shared, ClusterFeatures features) {
+    public OutboundSettings(ActionContext context, KeyValueCache shared) {
         this.context = context;
         this.shared = shared;
-        this.features = features;
     }
 
     @Endpoint(
@@ -60,7 +56,7 @@ public final class OutboundSettings {
     /**
      * Stores the settings. Every node uses them from its next connection or backup.
      *
-     * @throws ManagementException INVALID if the request is invalid, or below feature level 4
+     * @throws ManagementException INVALID if the request is invalid
      */
     @Endpoint(
             route = "PUT /outbound",
@@ -71,11 +67,6 @@ public final class OutboundSettings {
                 CHANGE_OUTBOUND,
                 describe("outbound connections", request),
                 () -> {
-                    if (!features.isEnabled(FeatureLevel.V4)) {
-                        throw new ManagementException(
-                                Reason.INVALID,
-                                features.obstacle(FeatureLevel.V4, "An outbound proxy or CA"));
-                    }
                     shared.change(now -> StoredOutbound.changes(request.resolve(Outbound.in(now))));
                 });
     }

@@ -18,8 +18,8 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Stores the image in {@code data/metadata}, from feature level 4. A standalone node cannot fetch
- * it again, so it writes the same bytes to a spare file first. Not thread-safe.
+ * Stores the image in {@code data/metadata}. A standalone node cannot fetch it again, so it writes
+ * the same bytes to a spare file first. Not thread-safe.
  *
  * <p>The content of the {@link ChecksummedFile} is the revision (int64), then the documents, the
  * networks and the defaults. Each is a count (int32) of keys and values, which are a length (int32)
@@ -133,12 +133,5 @@ public final class ImageFile implements ImageStorage {
     @Override
     public boolean needsRewrite() {
         return isIncomplete;
-    }
-
-    /** Deletes the image, once other files hold it. */
-    public void delete() throws IOException {
-        DurableFiles.delete(spare);
-        DurableFiles.delete(file);
-        isIncomplete = false;
     }
 }

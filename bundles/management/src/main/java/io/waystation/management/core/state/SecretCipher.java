@@ -61,7 +61,8 @@ public final class SecretCipher {
     /**
      * Creates the cipher of a node.
      *
-     * @param isEnabled whether the feature level allows encrypted values
+     * @param isEnabled whether this node may create the key, which it may not before it has joined
+     *     its cluster
      */
     public SecretCipher(@Nullable KeyRing ring, BooleanSupplier isEnabled, Peers peers) {
         this.ring = ring;
@@ -69,7 +70,7 @@ public final class SecretCipher {
         this.peers = peers;
     }
 
-    /** Returns a cipher without keys, which stores plaintext as feature level 2 does. */
+    /** Returns a cipher without keys, which stores plaintext. */
     public static SecretCipher disabled() {
         return new SecretCipher(
                 null,

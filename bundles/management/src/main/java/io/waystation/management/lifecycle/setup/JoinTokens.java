@@ -61,11 +61,6 @@ public final class JoinTokens {
         transport = issued.transport();
     }
 
-    /** Returns whether the feature level allows these tokens. */
-    public boolean isAvailable() {
-        return transport.features().isEnabled(FeatureLevel.V4);
-    }
-
     /**
      * Returns a token for one node. Before an upgrade is finalized, it contains the cluster secret
      * instead, and so admits any number.
@@ -103,13 +98,6 @@ public final class JoinTokens {
                                         "A join token must be valid for 1 to {0} minutes",
                                         MINUTES_MAX)
                                 .at("minutes");
-                    }
-                    if (!isAvailable()) {
-                        throw new ManagementException(
-                                Reason.INVALID,
-                                transport
-                                        .features()
-                                        .obstacle(FeatureLevel.V4, "An expiring join token"));
                     }
                     return issue(id, setup.joinToken(_ -> true), minutes);
                 });

@@ -13,8 +13,6 @@ import io.waystation.management.lifecycle.topology.TopologyAccess;
 import io.waystation.management.lifecycle.topology.TopologyPlan;
 import io.waystation.management.lifecycle.topology.TopologyPlan.Kind;
 import io.waystation.management.lifecycle.topology.TopologyPlan.Step;
-import io.waystation.spi.cluster.ClusterFeatures;
-import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.spi.text.Text;
 
 import java.util.ArrayList;
@@ -94,10 +92,6 @@ public final class NodeReplacement {
         }
         List<Step> steps = new ArrayList<>(List.of(Kind.TAKE_OVER.with(name, node.zone())));
         List<Text> obstacles = new ArrayList<>();
-        ClusterFeatures features = transport.features();
-        if (!features.isEnabled(FeatureLevel.V4)) {
-            obstacles.add(features.obstacle(FeatureLevel.V4, "Replacing a node"));
-        }
         if (state.topology().leavingNodes().contains(node.id())) {
             obstacles.add(Rejection.ALREADY_DECOMMISSIONING.text(name));
         }

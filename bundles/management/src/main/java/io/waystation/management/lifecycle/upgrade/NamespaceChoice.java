@@ -3,7 +3,6 @@ package io.waystation.management.lifecycle.upgrade;
 import io.waystation.internal.cluster.UpgradeChoice;
 import io.waystation.management.core.state.KeyValueCache;
 import io.waystation.management.core.state.Setting;
-import io.waystation.spi.cluster.FeatureLevel;
 
 import java.util.List;
 import java.util.Map;
@@ -14,8 +13,7 @@ record NamespaceChoice(KeyValueCache shared) implements ChoiceSource {
 
     @Override
     public List<UpgradeChoice> open() {
-        boolean hadGrpc = shared.features().isEnabled(FeatureLevel.V3);
-        return hadGrpc && SETTING.in(shared.current()).isEmpty()
+        return SETTING.in(shared.current()).isEmpty()
                 ? List.of(UpgradeChoice.ofGrpcNamespaces())
                 : List.of();
     }

@@ -5,7 +5,6 @@ import io.waystation.spi.text.Text;
 
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 
 /**
  * The release that a node runs and the one that it would run after a restart.
@@ -15,7 +14,7 @@ import java.util.Objects;
  * @param routes the master of each group according to the node's name server; empty if the node
  *     runs no name server
  * @param progress the state of the latest rolling restart that this node knows
- * @param instance changes with each start of the node; empty for an earlier release
+ * @param instance changes with each start of the node
  * @param pendingSettings the keys whose saved value awaits a restart
  * @param startProblem why the node would not start again; empty if no reason is known
  * @param refusal why the node failed to start with its last change of settings and reverted it
@@ -36,16 +35,6 @@ public record NodeRelease(
         String refusal,
         Map<String, String> pendingQuorum,
         List<String> failedPlugins) {
-
-    /** Replaces the fields that an earlier release does not send. */
-    public NodeRelease {
-        instance = Objects.requireNonNullElse(instance, "");
-        pendingSettings = Objects.requireNonNullElse(pendingSettings, List.of());
-        startProblem = Objects.requireNonNullElse(startProblem, "");
-        refusal = Objects.requireNonNullElse(refusal, "");
-        pendingQuorum = Objects.requireNonNullElse(pendingQuorum, Map.of());
-        failedPlugins = Objects.requireNonNullElse(failedPlugins, List.of());
-    }
 
     /** The phase of a rolling upgrade. */
     public enum Phase {

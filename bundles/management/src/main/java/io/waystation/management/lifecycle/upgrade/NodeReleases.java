@@ -4,7 +4,6 @@ import io.waystation.internal.route.BrokerRoute;
 import io.waystation.internal.route.RouteRegistry;
 import io.waystation.internal.topology.ClusterTopology;
 import io.waystation.internal.topology.NodeInfo;
-import io.waystation.management.ManagementException;
 import io.waystation.management.cluster.RestartCoordinator;
 import io.waystation.management.cluster.plugin.ClusterPorts;
 import io.waystation.management.cluster.plugin.rollout.NodePlugins;
@@ -83,11 +82,6 @@ public final class NodeReleases {
         progress = latest;
     }
 
-    /** Returns what another node reports about the latest rolling restart. */
-    Progress progressOf(String node) {
-        return queryRelease(node, new Query(List.of())).progress();
-    }
-
     RollingPlan plan(LayoutReader layouts, Selection selection) {
         ClusterLayout layout = layouts.read();
         Query query = new Query(layout.groups().stream().map(GroupLayout::name).toList());
@@ -98,14 +92,6 @@ public final class NodeReleases {
                         .map((_, release) -> release, (node, _) -> NodeRelease.unknown(node)),
                 self.id().value(),
                 selection);
-    }
-
-    private NodeRelease queryRelease(String node, Query query) {
-        try {
-            return calls.call(node, RELEASE, query);
-        } catch (ManagementException noResponse) {
-            return NodeRelease.unknown(node);
-        }
     }
 
     private NodeRelease describe(Query query) {
@@ -133,10 +119,6 @@ public final class NodeReleases {
                         Collectors.toMap(
                                 option -> option,
                                 option -> saved.values().get("broker." + option)));
-    }
-
-    boolean isOutdated() {
-        return !running().equals(installed());
     }
 
     private String running() {

@@ -1,25 +1,16 @@
 package io.waystation.management.lifecycle.upgrade;
 
 import io.waystation.management.cluster.RestartCoordinator;
-import io.waystation.management.core.feature.LocalNode;
 import io.waystation.management.core.feature.ManagementFeature;
 import io.waystation.management.core.feature.NodeServices;
 import io.waystation.management.core.operation.OperationRunner;
 import io.waystation.management.core.operation.OperationType;
 import io.waystation.management.lifecycle.resilience.LayoutReader;
 
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 
 /** Rolling restarts and the finalization of an upgrade. */
 public final class UpgradeFeature implements ManagementFeature {
-    /**
-     * Returns whether a node has to continue a rolling restart that began below feature level 4.
-     */
-    public static boolean hasUnfinishedRestart(Path data) {
-        return Files.exists(RunFile.in(data).path());
-    }
 
     @Override
     public List<Class<?>> endpoints() {
@@ -36,11 +27,8 @@ public final class UpgradeFeature implements ManagementFeature {
                                 runner,
                                 releases,
                                 node.get(LayoutReader.class),
-                                node.get(RestartCoordinator.class),
-                                node.get(LocalNode.class)));
+                                node.get(RestartCoordinator.class)));
         runner.ledger().define(OperationType.ROLLING_RESTART, job);
-        runner.ledger().observe(_ -> job.ofOtherNodes());
         releases.report(job::progress);
-        node.onStarted(job::resumeFromFile);
     }
 }

@@ -24,8 +24,6 @@ import io.waystation.management.messaging.jms.JmsPolicies;
 import io.waystation.management.messaging.retention.TopicRetentionActions;
 import io.waystation.management.security.acl.ClientUsers;
 import io.waystation.management.security.quota.Quotas;
-import io.waystation.spi.cluster.ClusterFeatures;
-import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.spi.text.Text;
 
 import java.io.IOException;
@@ -69,14 +67,11 @@ public final class Definitions {
 
     private final ActionContext context;
     private final Cluster cluster;
-    private final ClusterFeatures features;
     private final Owners owners;
 
-    public Definitions(
-            ActionContext context, Cluster cluster, ClusterFeatures features, Owners owners) {
+    public Definitions(ActionContext context, Cluster cluster, Owners owners) {
         this.context = context;
         this.cluster = cluster;
-        this.features = features;
         this.owners = owners;
     }
 
@@ -241,10 +236,6 @@ public final class Definitions {
     }
 
     private void checkCluster() {
-        if (!features.isEnabled(FeatureLevel.V3)) {
-            throw new ManagementException(
-                    Reason.CONFLICT, features.obstacle(FeatureLevel.V3, "A definitions file"));
-        }
         // The objects of a group that cannot be asked would seem not to exist.
         cluster.brokerGroups().requireAll();
     }

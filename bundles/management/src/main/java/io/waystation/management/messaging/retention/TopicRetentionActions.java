@@ -15,8 +15,6 @@ import io.waystation.management.Role;
 import io.waystation.management.core.connect.Cluster;
 import io.waystation.management.core.connect.GroupReader;
 import io.waystation.management.messaging.ConsumerGroups;
-import io.waystation.spi.cluster.ClusterFeatures;
-import io.waystation.spi.cluster.FeatureLevel;
 
 import java.util.Comparator;
 import java.util.HashMap;
@@ -44,13 +42,10 @@ public final class TopicRetentionActions {
     private static final DataSetting UNSET = new DataSetting("", 0, "", true);
 
     private final ActionContext context;
-    private final ClusterFeatures features;
     private final GroupRequests requests;
 
-    public TopicRetentionActions(
-            ActionContext context, Cluster cluster, ClusterFeatures features, GroupReader groups) {
+    public TopicRetentionActions(ActionContext context, Cluster cluster, GroupReader groups) {
         this.context = context;
-        this.features = features;
         requests = new GroupRequests(cluster, groups);
     }
 
@@ -63,7 +58,7 @@ public final class TopicRetentionActions {
         return context.read(
                 SEE_TOPIC_POLICIES,
                 () -> {
-                    Map<String, Map<String, DataSetting>> byGroup = stored();
+                    Map<String, Map<String, DataSetting>> byGroup = requests.policies();
                     return latest(byGroup).entrySet().stream()
                             .filter(each -> !each.getValue().value().isEmpty())
                             .map(each ->
@@ -191,7 +186,7 @@ public final class TopicRetentionActions {
     public PolicyEdits edits() {
         return context.read(
                 SEE_TOPIC_POLICIES,
-                () -> new PolicyEdits(latest(stored()), requests::longestAgeMs));
+                () -> new PolicyEdits(latest(requests.policies()), requests::longestAgeMs));
     }
 
     /** Returns the effect of {@link #putAll}. */
@@ -220,7 +215,6 @@ public final class TopicRetentionActions {
 
     private RetentionEffect store(
             List<TopicPolicy> policies, PolicyEdits edits, boolean isPreview, boolean acceptsLoss) {
-        requireLevel4();
         Map<String, String> masters = requests.masters();
         Map<String, String> fields = request(policies, edits);
         String subject = policies.size() == 1 ? "Policy" : "Policies";
@@ -280,19 +274,7 @@ public final class TopicRetentionActions {
 
     /** A purge frees space, so it must not wait for a broker group that is down. */
     private Map<String, String> purgedMasters() {
-        requireLevel4();
         return requests.respondingMasters();
-    }
-
-    private void requireLevel4() {
-        if (!features.isEnabled(FeatureLevel.V4)) {
-            throw new ManagementException(
-                    Reason.CONFLICT, features.obstacle(FeatureLevel.V4, "A topic policy or purge"));
-        }
-    }
-
-    private Map<String, Map<String, DataSetting>> stored() {
-        return features.isEnabled(FeatureLevel.V4) ? requests.policies() : Map.of();
     }
 
     private static Map<String, DataSetting> latest(Map<String, Map<String, DataSetting>> byGroup) {

@@ -10,7 +10,6 @@ import io.waystation.management.core.feature.ManagementFeature;
 import io.waystation.management.core.feature.NodeServices;
 import io.waystation.management.core.rpc.NodeCalls;
 import io.waystation.management.core.state.KeyValueCache;
-import io.waystation.spi.cluster.ClusterFeatures;
 
 import java.time.InstantSource;
 import java.util.List;
@@ -39,12 +38,7 @@ public final class AlertFeature implements ManagementFeature {
         KeyValueCache store = node.get(KeyValueCache.class);
         Duty duty = node.get(Duty.class);
         AlarmBoard board = node.add(new AlarmBoard());
-        HandlingStore handling =
-                node.add(
-                        new HandlingStore(
-                                store,
-                                node.get(ClusterFeatures.class),
-                                node.get(InstantSource.class)));
+        HandlingStore handling = node.add(new HandlingStore(store, node.get(InstantSource.class)));
         node.onPoll(() -> handling.forgetEnded(board, duty.isOnDuty()));
         Installation installation =
                 node.add(

@@ -3,11 +3,8 @@ package io.waystation.management.monitoring.alert;
 import io.waystation.controller.DocumentType;
 import io.waystation.controller.KeyValues;
 import io.waystation.management.ManagementException;
-import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.core.state.KeyValueCache;
 import io.waystation.management.core.state.StoredDocument;
-import io.waystation.spi.cluster.ClusterFeatures;
-import io.waystation.spi.cluster.FeatureLevel;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,15 +28,13 @@ public final class HandlingStore {
             new StoredDocument<>(DocumentType.ALARM_HANDLING, AlarmHandling.class);
 
     private final KeyValueCache store;
-    private final ClusterFeatures features;
     private final InstantSource clock;
 
     /** Accessed only by the polling thread. */
     private final Map<Alarm.Cause, Long> absentSinceMs = new HashMap<>();
 
-    HandlingStore(KeyValueCache store, ClusterFeatures features, InstantSource clock) {
+    HandlingStore(KeyValueCache store, InstantSource clock) {
         this.store = store;
-        this.features = features;
         this.clock = clock;
     }
 
@@ -55,17 +50,12 @@ public final class HandlingStore {
     }
 
     void change(UnaryOperator<AlarmHandling> work) {
-        if (!features.isEnabled(FeatureLevel.V4)) {
-            throw new ManagementException(
-                    Reason.CONFLICT,
-                    features.obstacle(FeatureLevel.V4, "Acknowledging or silencing an alarm"));
-        }
         store.change(documents -> STORED.changes(work.apply(in(documents))));
     }
 
     /** Records that a node is about to restart. A failure must not prevent the restart. */
     public void planRestart(String node, String user) {
-        if (!features.isEnabled(FeatureLevel.V4) || !AlarmReceiver.isAnyIn(store.view().stored())) {
+        if (!AlarmReceiver.isAnyIn(store.view().stored())) {
             return;
         }
         try {

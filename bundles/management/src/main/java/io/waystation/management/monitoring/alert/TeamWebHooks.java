@@ -13,8 +13,6 @@ import io.waystation.management.core.auth.LimitedRole;
 import io.waystation.management.core.auth.LimitedRoles;
 import io.waystation.management.core.state.KeyValueCache;
 import io.waystation.management.core.state.Setting;
-import io.waystation.spi.cluster.ClusterFeatures;
-import io.waystation.spi.cluster.FeatureLevel;
 
 import java.util.List;
 import java.util.Map;
@@ -31,12 +29,10 @@ public final class TeamWebHooks {
 
     private final ActionContext context;
     private final KeyValueCache store;
-    private final ClusterFeatures features;
 
-    public TeamWebHooks(ActionContext context, KeyValueCache store, ClusterFeatures features) {
+    public TeamWebHooks(ActionContext context, KeyValueCache store) {
         this.context = context;
         this.store = store;
-        this.features = features;
     }
 
     @Endpoint(
@@ -59,11 +55,6 @@ public final class TeamWebHooks {
                 LimitedRoles.PUT_ROLE,
                 new Change(role, "", "webhook=" + (url.isEmpty() ? "" : ServerAddress.host(url))),
                 () -> {
-                    if (!features.isEnabled(FeatureLevel.V5)) {
-                        throw new ManagementException(
-                                Reason.CONFLICT,
-                                features.obstacle(FeatureLevel.V5, "A role's webhook"));
-                    }
                     store.change(now ->
                             Map.of(
                                     LimitedRole.WEB_HOOK_KEY + role,

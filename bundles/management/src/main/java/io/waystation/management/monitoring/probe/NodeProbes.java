@@ -15,7 +15,6 @@ import io.waystation.management.security.acl.NodeAccess;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.alarm.ReplicaAlarm;
-import io.waystation.spi.cluster.FeatureLevel;
 
 import org.jspecify.annotations.Nullable;
 import org.osgi.service.component.annotations.Activate;
@@ -189,9 +188,7 @@ public final class NodeProbes implements ClientPortHealth, NodeAlarmSource, Stat
                 outage.cause(),
                 outage.address(),
                 outage.detail());
-        if (transport.features().isEnabled(FeatureLevel.V4)) {
-            file.write(outages.ended());
-        }
+        file.write(outages.ended());
     }
 
     /** Returns the result for each group that this site serves. Never blocks. */

@@ -25,7 +25,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -61,7 +60,6 @@ public final class Monitoring {
     private volatile @Nullable NodeProbes probes;
     private volatile BooleanSupplier isStopping = () -> false;
     private volatile Supplier<Optional<String>> lockout = Optional::empty;
-    private volatile Predicate<List<BrokerGroup>> holdsUpdate = _ -> false;
     private volatile IntSupplier clusterNodes = () -> 1;
     private volatile StorageReport storage = StorageReport.EMPTY;
     private volatile List<ConsumerHealth> consumers = List.of();
@@ -121,19 +119,6 @@ public final class Monitoring {
     /** Sets the source of why this node refuses all clients, if it does. It must not block. */
     public void watchLockout(Supplier<Optional<String>> source) {
         lockout = source;
-    }
-
-    /** Sets the source of whether a rolling update must wait. It must not block. */
-    public void watchUpdate(Predicate<List<BrokerGroup>> source) {
-        holdsUpdate = source;
-    }
-
-    /** Returns why a rolling update must not continue with the next node; empty if it may. */
-    public Optional<String> updateObstacle() {
-        return holdsUpdate.test(latest.groups())
-                ? Optional.of(
-                        "The update waits, because it would stop a node while another is down")
-                : Optional.empty();
     }
 
     public void update(Sample sample) {

@@ -151,7 +151,7 @@ final class BackupJob {
                             group));
         }
         services.settings().addTo(directory, passphrase).map(Text::plain).ifPresent(found::add);
-        if (group.equals(groups.getLast()) && services.attachments().isEnabled()) {
+        if (group.equals(groups.getLast())) {
             try {
                 services.attachments().write(directory.resolve(BackupAttachments.IN_BACKUP));
             } catch (IOException e) {

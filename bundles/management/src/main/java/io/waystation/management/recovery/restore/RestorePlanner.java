@@ -22,8 +22,6 @@ import io.waystation.management.recovery.transfer.ClusterState;
 import io.waystation.management.recovery.transfer.SettingsBackup;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.WaystationException;
-import io.waystation.spi.cluster.ClusterFeatures;
-import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.spi.text.Text;
 
 import org.jspecify.annotations.Nullable;
@@ -215,11 +213,6 @@ final class RestorePlanner {
     private void checkCluster() {
         if (node.isPaired()) {
             obstacles.add(RestoreAgent.PAIRED);
-        }
-        ClusterFeatures features = node.transport().features();
-        if (!node.isStandalone() && !features.isEnabled(FeatureLevel.V3)) {
-            obstacles.add(features.obstacle(FeatureLevel.V3, "A restore of a running cluster"));
-            return;
         }
         node.operations().conflicts(OperationType.RESTORE, "").forEach(obstacles::add);
         if (nodes.stream().noneMatch(NodeInfo::isBroker)) {

@@ -3,6 +3,7 @@ package io.waystation.management.recovery.site;
 import io.waystation.internal.site.SiteConfiguration;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
+import io.waystation.management.Rejection;
 import io.waystation.management.cluster.Polling;
 import io.waystation.management.recovery.site.SiteLedger.Entry;
 import io.waystation.management.recovery.site.SiteOverview.State;
@@ -83,10 +84,7 @@ record ChangeRunner(LocalSite local, SiteExchange exchange) {
 
     SiteExchange.View view() {
         if (!local.isChangeable()) {
-            throw Reason.INVALID.because(
-                    "SITE_CHANGE_NEEDS_UPGRADE",
-                    "Sites can be changed at run time once the upgrade is finalized. Run"
-                            + " 'waystation cluster finalize-upgrade', first at the mirror");
+            throw Rejection.SITE_FORMING.exception();
         }
         SiteLedger _ = requireLink(local.refresh());
         return exchange.exchange();

@@ -122,12 +122,10 @@ public record LocalSite(
 
     /**
      * Returns whether the JMS bridges follow between the sites. Their state must follow too, or
-     * each site would run them. An earlier release would delete a mirror's bridge unchecked. Does
-     * not block.
+     * each site would run them. Does not block.
      */
     public boolean sharesBridges(SiteConfiguration configuration) {
-        return shared.features().isEnabled(FeatureLevel.V5)
-                && !possibleJmsHomes().isEmpty()
+        return !possibleJmsHomes().isEmpty()
                 && possibleJmsHomes().stream().map(GroupName::new).allMatch(configuration::links);
     }
 
@@ -144,13 +142,6 @@ public record LocalSite(
 
     /** Stores the answer to one of the {@link SiteConfiguration#upgradeChoices} at both sites. */
     public void choose(String key, String value) {
-        if (!isChangeable()) {
-            throw Reason.INVALID.because(
-                    "CHOICE_NEEDS_FILE",
-                    "Add {0}={1} to the settings file of each node, and restart the nodes",
-                    key,
-                    value);
-        }
         SiteExchange exchange = new SiteExchange(this);
         ManagementException.requireNone(exchange.exchange().outdatedRelease().stream().toList());
         SiteLedger _ = update(site -> site.stamp(Map.of(key, value), System.currentTimeMillis()));

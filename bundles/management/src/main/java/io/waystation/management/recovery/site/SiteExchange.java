@@ -129,16 +129,8 @@ record SiteExchange(LocalSite local) {
                 return SiteJson.read(
                         local.messenger().send(keys, address, SiteJson.write(message)), response);
             } catch (WaystationException e) {
-                String text = String.valueOf(e.getMessage());
                 if (e.category() == WaystationException.Category.ERROR) {
-                    throw new ManagementException(
-                            Reason.INVALID,
-                            text.startsWith("Unknown Operation")
-                                            || text.startsWith(
-                                                    "A SiteMessage has an unknown format")
-                                    ? earlierRelease(receiver)
-                                    : e.text(),
-                            e);
+                    throw new ManagementException(Reason.INVALID, e.text(), e);
                 }
                 if (failure == null || !isKeyMismatch(failure)) {
                     failure = e;
@@ -157,8 +149,7 @@ record SiteExchange(LocalSite local) {
     private static Text earlierRelease(Text receiver) {
         return Text.of(
                 "SITE_EARLIER_RELEASE",
-                "{0} runs an earlier release. Upgrade it, and run 'waystation cluster"
-                        + " finalize-upgrade' there",
+                "{0} does not run this release yet. Upgrade all its nodes first",
                 receiver);
     }
 

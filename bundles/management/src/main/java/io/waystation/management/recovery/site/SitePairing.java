@@ -22,7 +22,6 @@ import io.waystation.spi.text.Text;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Supplier;
 
@@ -38,25 +37,17 @@ public final class SitePairing {
     private final ActionContext context;
     private final LocalSite local;
     private final Supplier<List<String>> knownGroups;
-    private final FilePairing files;
 
     /** The token to enter at the other site or the witness. It contains the link's private key. */
     public record CreatedPairing(String token) {}
 
-    /**
-     * The result of applying a pairing token.
-     *
-     * @param site this cluster's site name
-     * @param restart the nodes that must be restarted; empty unless the token is from a cluster
-     *     whose upgrade is not finalized
-     */
-    public record JoinedSite(String site, List<String> restart) {}
+    /** The result of applying a pairing token: this cluster's site name. */
+    public record JoinedSite(String site) {}
 
     public SitePairing(ActionContext context, LocalSite local, BrokerGroups groups) {
         this.context = context;
         this.local = local;
         this.knownGroups = () -> groups.list().stream().map(BrokerGroup::name).toList();
-        this.files = new FilePairing(local, knownGroups);
     }
 
     /** Returns the broker groups that can be mirrored. */
@@ -104,30 +95,16 @@ public final class SitePairing {
                 () -> {
                     requireNoMigration();
                     require(
-                            !site.equals(LinkSetup.WITNESS) && !mirror.equals(LinkSetup.WITNESS),
+                            !site.equals(SiteConfiguration.WITNESS_SITE)
+                                    && !mirror.equals(SiteConfiguration.WITNESS_SITE),
                             Text.of("SITE_NAME_RESERVED", "The name 'witness' is reserved"));
                     require(
                             !site.isBlank() && !mirror.isBlank() && !site.equals(mirror),
                             Text.of("SITE_NAMES_EQUAL", "Give the two sites different names")
                                     .at("mirror"));
                     List<String> addresses = Addresses.split(Addresses.withPorts(mirrorNodes));
-                    files.requireGroups(Addresses.split(groups));
-                    if (!local.isChangeable()) {
-                        require(
-                                !addresses.isEmpty() && mode.isEmpty() && mirrorLoss.isEmpty(),
-                                Text.of(
-                                        "PAIRING_NEEDS_UPGRADE",
-                                        "Until the upgrade is finalized, pairing needs all mirror"
-                                                + " nodes and has no mode. Run 'waystation cluster"
-                                                + " finalize-upgrade' first"));
-                        return new CreatedPairing(
-                                files.pair(
-                                        site,
-                                        mirror,
-                                        addresses,
-                                        Addresses.split(groups),
-                                        Addresses.withPorts(witness)));
-                    }
+                    requireGroups(Addresses.split(groups));
+                    require(local.isChangeable(), Rejection.SITE_FORMING.text());
                     Map<String, String> settings =
                             Map.of(
                                     SiteConfiguration.SITE, site,
@@ -139,6 +116,28 @@ public final class SitePairing {
                                     SiteConfiguration.MIRROR_LOSS, mirrorLoss);
                     return invite(settings, mirror, addresses, Addresses.withPorts(witness));
                 });
+    }
+
+    private void requireGroups(List<String> chosen) {
+        List<String> known = chosen.isEmpty() ? chosen : knownGroups.get();
+        require(
+                known.containsAll(chosen),
+                Text.of(
+                        "PAIRING_GROUPS_DIFFER",
+                        "The link needs the broker groups {0}, but this cluster has {1}",
+                        chosen,
+                        known));
+    }
+
+    private static SiteToken parse(String token) {
+        return SiteToken.parse(token)
+                .orElseThrow(() ->
+                        Reason.INVALID
+                                .because(
+                                        "PAIRING_TOKEN_INVALID",
+                                        "This is not a complete pairing token. Copy it again from"
+                                                + " the primary site")
+                                .at("token"));
     }
 
     /** The other site's name servers would give clients routes without RocketMQ's queues. */
@@ -257,7 +256,7 @@ public final class SitePairing {
         return new CreatedPairing(SiteToken.of(local, ledger).encode());
     }
 
-    /** Previews {@link #join}. The plan is empty for a token that takes effect at a restart. */
+    /** Previews {@link #join}. */
     @Endpoint(
             route = "POST /dr/join/preview",
             action = "PAIR_SITES",
@@ -269,12 +268,7 @@ public final class SitePairing {
                     if (!asWitness) {
                         requireNoMigration();
                     }
-                    Optional<SiteToken> parsed = SiteToken.parse(token);
-                    if (parsed.isEmpty()) {
-                        PairingToken unusedValid = PairingToken.parse(token);
-                        return new SitePlan(List.of(), List.of());
-                    }
-                    return new SiteJoin(local, parsed.get(), asWitness).plan();
+                    return new SiteJoin(local, parse(token), asWitness).plan();
                 });
     }
 
@@ -286,18 +280,14 @@ public final class SitePairing {
     public JoinedSite join(String token, @Default("false") boolean asWitness) {
         return context.apply(
                 PAIR_SITES,
-                new Change(asWitness ? LinkSetup.WITNESS : "mirror", "", ""),
+                new Change(asWitness ? SiteConfiguration.WITNESS_SITE : "mirror", "", ""),
                 () -> {
                     if (!asWitness) {
                         requireNoMigration();
                     }
-                    Optional<SiteToken> parsed = SiteToken.parse(token);
-                    if (parsed.isEmpty()) {
-                        return files.join(PairingToken.parse(token), asWitness);
-                    }
-                    SiteJoin join = new SiteJoin(local, parsed.get(), asWitness);
+                    SiteJoin join = new SiteJoin(local, parse(token), asWitness);
                     join.run();
-                    return new JoinedSite(join.site(), List.of());
+                    return new JoinedSite(join.site());
                 });
     }
 

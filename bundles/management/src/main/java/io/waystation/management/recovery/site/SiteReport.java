@@ -13,7 +13,7 @@ import java.util.Map;
  * What one site, or the witness, tells the others about itself. Immutable.
  *
  * @param cluster the cluster's id
- * @param changeable whether its upgrade is finalized, so that it can store changes
+ * @param changeable whether its cluster has formed, so that it can store changes
  * @param settings its site settings that are not at their default
  * @param nodes the link address that each reachable node reports, by node id
  * @param lagging the nodes that are unreachable or have not applied the reported state
@@ -21,8 +21,8 @@ import java.util.Map;
  * @param deletedGroups the broker groups that were or are being deleted there
  * @param issuers the certificates that verify its brokers, in PEM format; empty without TLS
  * @param problems what keeps its nodes or groups from following, one line each
- * @param consoles the URL of each reachable console, by node id; null from an earlier release
- * @param dataSettings the data settings of its nodes; null from an earlier release
+ * @param consoles the URL of each reachable console, by node id
+ * @param dataSettings the data settings of its nodes
  * @param supportedLevel the highest feature level of the reporting node; 0 if it is below 7
  */
 record SiteReport(

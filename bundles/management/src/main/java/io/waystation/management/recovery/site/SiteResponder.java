@@ -4,6 +4,7 @@ import io.waystation.internal.site.SiteConfiguration;
 import io.waystation.management.Change;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
+import io.waystation.management.Rejection;
 import io.waystation.management.recovery.site.SiteLedger.Entry;
 import io.waystation.spi.text.Text;
 
@@ -17,14 +18,7 @@ record SiteResponder(LocalSite local) {
     Record respond(SiteMessage message) {
         SiteReport sender = message.sender();
         SiteLedger own = local.ledger();
-        String name = own.configuration().isWitness() ? "The witness" : "Site " + own.site();
-        require(
-                local.isChangeable(),
-                Text.of(
-                        "SITE_NOT_FINALIZED",
-                        "{0} has not finalized its upgrade. Run 'waystation cluster"
-                                + " finalize-upgrade' there",
-                        name));
+        require(local.isChangeable(), Rejection.SITE_FORMING.text());
         requireSamePairing(own, sender);
         if (own.configuration().isWitness()) {
             require(

@@ -57,10 +57,7 @@ record SiteToken(
                 configuration.keys().trustedPem());
     }
 
-    /**
-     * Parses a token, ignoring white space. Returns empty if it is not a complete token of this
-     * kind.
-     */
+    /** Parses a token, ignoring white space. Returns empty if it is not a complete token. */
     static Optional<SiteToken> parse(String text) {
         String compact = text.replaceAll("[\\s\\x{FEFF}]", "");
         if (!compact.startsWith(PREFIX) || compact.length() > CHARS_MAX) {

@@ -13,7 +13,6 @@ import io.waystation.management.cluster.plugin.rollout.PluginTransfer;
 import io.waystation.management.core.audit.AuditTransfer;
 import io.waystation.management.core.state.DamageAlarms;
 import io.waystation.management.core.state.Sha256;
-import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.spi.text.Text;
 
 import org.slf4j.Logger;
@@ -40,8 +39,7 @@ import java.util.zip.ZipOutputStream;
 
 /**
  * Writes a backup's plugins and audit log into a zip file, and imports the file that a restore has
- * left in the data directory. Backups have this file from feature level 5. Thread-safe; methods
- * block.
+ * left in the data directory. Thread-safe; methods block.
  *
  * <pre>
  * plugins/NAME.jar       a plugin that does not ship with the product
@@ -67,11 +65,6 @@ public final class Attachments {
         this.plugins = plugins;
         this.audit = audit;
         pending = data.resolve(BackupAttachments.PENDING);
-    }
-
-    /** Returns whether the cluster's feature level allows attachments. */
-    public boolean isEnabled() {
-        return plugins.store().features().isEnabled(FeatureLevel.V5);
     }
 
     /** Durably writes this node's attachments to a file that only its owner can read. */

@@ -20,14 +20,11 @@ import java.util.TreeMap;
  * One attempt to record this site's changes to a section and to adopt the other site's. It starts
  * from one version of the key-value store and yields the updates to it. Not thread-safe.
  *
- * <p>A section has a single {@link SectionStamp} until both sites can merge by key and one of them
- * has the values to start from. From then on it has {@link VersionedItems}.
+ * <p>A section has a single {@link SectionStamp} until the sites have met and one of them has the
+ * values to start from. From then on it has {@link VersionedItems}.
  */
 final class SectionMerge {
-    /**
-     * The suffix of a section that is sent with the versions of its items. Earlier releases ignore
-     * it.
-     */
+    /** The suffix of a section that is sent with the versions of its items. */
     private static final String BY_KEY = "/by-key";
 
     /** The key of the versions among the values of such a section. */
@@ -60,9 +57,8 @@ final class SectionMerge {
      * Adopts the other site's changes.
      *
      * @param remote all sections of the other site; empty while it is unreachable
-     * @param canMergeByKey whether both sites are known to support that
      */
-    void adopt(List<Section> remote, boolean isPrimary, boolean canMergeByKey) {
+    void adopt(List<Section> remote, boolean isPrimary) {
         Optional<VersionedItems> theirs =
                 find(remote, section.name() + BY_KEY).map(SectionMerge::decode);
         if (items == null) {
@@ -70,10 +66,8 @@ final class SectionMerge {
                     find(remote, section.name())
                             .orElse(new Section(section.name(), SectionStamp.ABSENT, Map.of()));
             stamp = stamp.advance(inParts(), whole, isPrimary, nowMs);
-            if (canMergeByKey && (stamp.version() > 0 || theirs.isPresent())) {
+            if (!remote.isEmpty() && (stamp.version() > 0 || theirs.isPresent())) {
                 items = VersionedItems.start(stamp.version(), section.rules().items(documents));
-            } else if (!canMergeByKey && whole.version() > stamp.version()) {
-                replace(whole);
             }
         }
         if (items != null && theirs.isPresent()) {
@@ -84,7 +78,7 @@ final class SectionMerge {
     private void merge(VersionedItems own, VersionedItems theirs, boolean isPrimary) {
         MergeRules rules = section.rules();
         Map<String, String> unmerged = own.items();
-        // The other site may have changed the whole section just before it was finalized.
+        // The other site may have changed the section while it still had only a stamp.
         boolean isReplaced = own.baseline() > 0 && theirs.baseline() > own.baseline();
         own.merge(theirs, rules, section::isMirrored);
         if (!own.items().equals(unmerged)) {
@@ -93,20 +87,6 @@ final class SectionMerge {
             if (isReplaced) {
                 documents = LimitedAccess.keep(before, documents, rules);
             }
-        }
-    }
-
-    /**
-     * Adopts a whole section, which is all that a site below feature level 4 understands. That site
-     * never gets the limited roles and their holders, so only the first exchange of a pairing
-     * replaces them.
-     */
-    private void replace(Section whole) {
-        boolean isFirst = stamp.version() == 0;
-        documents = section.select(whole.values());
-        stamp = SectionStamp.of(whole.version(), inParts());
-        if (!isFirst) {
-            documents = LimitedAccess.keep(before, documents, section.rules());
         }
     }
 

@@ -11,7 +11,7 @@ import java.util.TreeMap;
 
 /**
  * The version of a whole section of the shared settings. It decides whose values a pairing starts
- * from, and every exchange with a site below feature level 4.
+ * from.
  *
  * @param digest the hash of the section's values at that version, used to detect local changes
  */
@@ -24,7 +24,7 @@ record SectionStamp(long version, String digest) {
 
     /**
      * The primary's stamp at the start of a pairing. It keeps this digest until the mirror has its
-     * values, because a mirror of an earlier release keeps the versions of former pairings.
+     * values, because an upgraded mirror can still have the stamps of former pairings.
      */
     static final SectionStamp CLAIM = new SectionStamp(ABSENT, "claim");
 

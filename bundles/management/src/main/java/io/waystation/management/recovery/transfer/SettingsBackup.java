@@ -183,10 +183,7 @@ public final class SettingsBackup {
         }
         values.keySet()
                 .removeIf(key -> DocumentType.of(key).scope() == DocumentType.Scope.OPERATION);
-        if (!store.features().isEnabled(FeatureLevel.V5)) {
-            // An earlier release would run a bridge that a restore has stopped.
-            values.remove(DocumentType.BRIDGES.key());
-        } else if (!isEncrypted) {
+        if (!isEncrypted) {
             values.putAll(BridgeSection.withoutCredentials(values));
         }
         values.replaceAll(Accounts::withoutLockout);

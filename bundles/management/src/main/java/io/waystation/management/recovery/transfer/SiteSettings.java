@@ -7,8 +7,6 @@ import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.core.state.KeyValueCache;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
-import io.waystation.spi.cluster.ClusterFeatures;
-import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.spi.text.Text;
 
 import org.jspecify.annotations.Nullable;
@@ -35,12 +33,11 @@ public final class SiteSettings implements SharedSettings {
     /** The number of keys above which an audit record, which is abbreviated, states their count. */
     private static final int LISTED_KEYS_MAX = 40;
 
-    /** The empty section by which a site announces that it can merge by key. */
+    /** An empty section without which a site of release 1.2.0 does not merge by key. */
     private static final Section MERGES_BY_KEY = new Section("MERGES_BY_KEY", 0, Map.of());
 
     private final KeyValueCache store;
     private final MirroredSections sections;
-    private final ClusterFeatures features;
     private final Consumer<Change> audit;
     private final InstantSource clock;
 
@@ -50,21 +47,17 @@ public final class SiteSettings implements SharedSettings {
     /** The inputs of the last merge that succeeded. */
     private @Nullable Merge merged;
 
-    private record State(MirroredSections.Inputs inputs, boolean canMergeByKey) {}
+    private record Export(MirroredSections.Inputs of, List<Section> sections) {}
 
-    private record Export(State of, List<Section> sections) {}
-
-    private record Merge(State own, List<Section> remote, boolean isPrimary) {}
+    private record Merge(MirroredSections.Inputs own, List<Section> remote, boolean isPrimary) {}
 
     public SiteSettings(
             KeyValueCache store,
             MirroredSections sections,
-            ClusterFeatures features,
             Consumer<Change> audit,
             InstantSource clock) {
         this.store = store;
         this.sections = sections;
-        this.features = features;
         this.audit = audit;
         this.clock = clock;
     }
@@ -72,13 +65,11 @@ public final class SiteSettings implements SharedSettings {
     @Override
     public synchronized List<Section> export() {
         try {
-            State state = state();
+            MirroredSections.Inputs state = state();
             if (exported == null || !exported.of.equals(state)) {
                 List<Section> all = new ArrayList<>();
                 sections.all().forEach(section -> all.add(update(section, _ -> {}).export()));
-                if (state.canMergeByKey) {
-                    all.add(MERGES_BY_KEY);
-                }
+                all.add(MERGES_BY_KEY);
                 exported = new Export(state, List.copyOf(all));
             }
             return exported.sections;
@@ -92,8 +83,7 @@ public final class SiteSettings implements SharedSettings {
         try {
             Merge inputs = new Merge(state(), remote, isPrimary);
             if (!inputs.equals(merged)) {
-                boolean byKey = inputs.own.canMergeByKey && remote.contains(MERGES_BY_KEY);
-                updateAll(merge -> merge.adopt(remote, isPrimary, byKey));
+                updateAll(merge -> merge.adopt(remote, isPrimary));
                 merged = inputs;
             }
         } catch (ManagementException e) {
@@ -101,9 +91,9 @@ public final class SiteSettings implements SharedSettings {
         }
     }
 
-    private State state() {
+    private MirroredSections.Inputs state() {
         store.refresh();
-        return new State(sections.inputs(store.current()), features.isEnabled(FeatureLevel.V4));
+        return sections.inputs(store.current());
     }
 
     private void updateAll(Consumer<SectionMerge> step) {

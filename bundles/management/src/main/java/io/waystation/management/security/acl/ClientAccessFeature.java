@@ -14,7 +14,6 @@ import io.waystation.management.security.certificate.StoredCertificates;
 import io.waystation.management.security.certificate.TlsDisabledAlarm;
 import io.waystation.management.security.quota.Quotas;
 import io.waystation.management.security.quota.StoredQuotas;
-import io.waystation.spi.cluster.ClusterFeatures;
 
 import java.util.List;
 
@@ -55,7 +54,6 @@ public final class ClientAccessFeature implements ManagementFeature {
         node.add(
                 new ClientCertificateActions.Node(
                         store,
-                        node.get(ClusterFeatures.class),
                         tls,
                         access,
                         NodeAccess::withNodeUser,

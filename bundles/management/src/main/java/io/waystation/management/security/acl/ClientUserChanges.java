@@ -64,7 +64,7 @@ final class ClientUserChanges {
 
     private static Map<String, String> entries(NewClientUser desired, ClusterFeatures features) {
         check(desired.user(), features);
-        checkSecretKey(desired.secretKey(), features);
+        checkSecretKey(desired.secretKey());
         return StoredClientUsers.put(new UserWithSecret(desired.user(), desired.secretKey()));
     }
 
@@ -88,18 +88,8 @@ final class ClientUserChanges {
         }
     }
 
-    private static void checkSecretKey(String secretKey, ClusterFeatures features) {
+    private static void checkSecretKey(String secretKey) {
         ClientUser.checkKey(() -> ClientKeys.checkSecretKey(secretKey));
-        if (secretKey.contains(" ")) {
-            requireLevel3(features, "A secret key with a space");
-        }
-    }
-
-    private static void requireLevel3(ClusterFeatures features, String feature) {
-        if (!features.isEnabled(FeatureLevel.V3)) {
-            throw new ManagementException(
-                    Reason.INVALID, features.obstacle(FeatureLevel.V3, feature));
-        }
     }
 
     /**
@@ -107,15 +97,11 @@ final class ClientUserChanges {
      *
      * @throws ManagementException INVALID, NOT_FOUND, or CONFLICT if a previous key is still valid
      */
-    static Map<String, String> rotate(
-            Map<String, String> stored, Rotation rotation, long nowMs, ClusterFeatures features) {
+    static Map<String, String> rotate(Map<String, String> stored, Rotation rotation, long nowMs) {
         UserWithSecret current = keyHolder(stored, rotation.accessKey);
-        checkSecretKey(rotation.secretKey, features);
+        checkSecretKey(rotation.secretKey);
         PreviousKey previous = current.previousAt(nowMs);
         boolean keepsPrevious = rotation.expiresAtMs == 0 || rotation.expiresAtMs > nowMs;
-        if (keepsPrevious) {
-            requireLevel3(features, "Keeping the previous secret key");
-        }
         if (keepsPrevious && previous != null && !rotation.replace) {
             throw Rejection.ROTATION_IN_PROGRESS.exception(rotation.accessKey);
         }

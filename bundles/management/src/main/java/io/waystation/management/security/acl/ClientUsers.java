@@ -242,7 +242,7 @@ public final class ClientUsers {
                                     secret,
                                     validFor == null ? 0 : nowMs + validFor.toMillis(),
                                     replace);
-                    change(seen -> ClientUserChanges.rotate(seen, rotation, nowMs, features));
+                    change(seen -> ClientUserChanges.rotate(seen, rotation, nowMs));
                 });
         return secret;
     }

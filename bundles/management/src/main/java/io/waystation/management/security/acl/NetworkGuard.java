@@ -66,11 +66,10 @@ public final class NetworkGuard {
 
     /**
      * Returns whether the installation was upgraded, and stays open until the finalization asks. A
-     * new cluster is at level 1 too while it forms, but was not created by the first release.
+     * node that has not joined its cluster yet has no cluster id, and stays closed.
      */
     public boolean isUpgrading() {
-        return !features.isEnabled(FeatureLevel.V7)
-                && (features.isEnabled(FeatureLevel.V2) || features.isUpgradedFromFirstRelease());
+        return !features.isEnabled(FeatureLevel.V7) && features.clusterId().isPresent();
     }
 
     /** Returns whether this node refuses clients for lack of a choice. */

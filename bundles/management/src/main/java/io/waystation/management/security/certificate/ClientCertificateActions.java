@@ -21,8 +21,6 @@ import io.waystation.management.security.connection.ConnectionOrder;
 import io.waystation.management.security.connection.ConnectionPage;
 import io.waystation.management.security.connection.Connections;
 import io.waystation.spi.WaystationException;
-import io.waystation.spi.cluster.ClusterFeatures;
-import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.spi.text.Text;
 
 import java.nio.file.Path;
@@ -77,7 +75,6 @@ public final class ClientCertificateActions {
      */
     public record Node(
             KeyValueCache shared,
-            ClusterFeatures features,
             NodeTls tls,
             ClientAccess access,
             BinaryOperator<Map<String, String>> withNodeUser,
@@ -301,7 +298,6 @@ public final class ClientCertificateActions {
                 change,
                 () -> {
                     try {
-                        node.features.require(FeatureLevel.V3, "Client certificate authentication");
                         node.shared.change(work);
                     } catch (WaystationException e) {
                         throw new ManagementException(Reason.INVALID, Text.of(e), e);

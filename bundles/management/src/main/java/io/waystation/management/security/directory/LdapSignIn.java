@@ -13,8 +13,6 @@ import io.waystation.management.Role;
 import io.waystation.management.TestReport;
 import io.waystation.management.core.outbound.Outbound;
 import io.waystation.management.core.state.KeyValueCache;
-import io.waystation.spi.cluster.ClusterFeatures;
-import io.waystation.spi.cluster.FeatureLevel;
 
 import org.jspecify.annotations.Nullable;
 
@@ -33,12 +31,10 @@ public final class LdapSignIn {
 
     private final ActionContext context;
     private final KeyValueCache shared;
-    private final ClusterFeatures features;
 
-    public LdapSignIn(ActionContext context, KeyValueCache shared, ClusterFeatures features) {
+    public LdapSignIn(ActionContext context, KeyValueCache shared) {
         this.context = context;
         this.shared = shared;
-        this.features = features;
     }
 
     /** Returns the settings without the bind password, or empty if there are none. */
@@ -67,7 +63,7 @@ public final class LdapSignIn {
      *
      * @param seen the settings that the operator last read; null if there were none
      * @throws ManagementException INVALID if a setting is wrong; CONFLICT if the settings have
-     *     changed since they were read, or below feature level 3
+     *     changed since they were read
      */
     public void save(@Nullable DirectorySettings seen, DirectorySettings desired) {
         change(Optional.ofNullable(seen)::equals, desired);
@@ -79,11 +75,6 @@ public final class LdapSignIn {
                 CHANGE_LDAP,
                 new Change(TARGET, describeStored(), describe(desired)),
                 () -> {
-                    if (!features.isEnabled(FeatureLevel.V3)) {
-                        throw new ManagementException(
-                                Reason.CONFLICT,
-                                features.obstacle(FeatureLevel.V3, "LDAP sign-in"));
-                    }
                     shared.change(now -> changes(now, isExpected, desired));
                 });
     }

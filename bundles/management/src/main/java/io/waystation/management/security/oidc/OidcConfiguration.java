@@ -12,8 +12,6 @@ import io.waystation.management.Role;
 import io.waystation.management.TestReport;
 import io.waystation.management.core.outbound.Outbound;
 import io.waystation.management.core.state.KeyValueCache;
-import io.waystation.spi.cluster.ClusterFeatures;
-import io.waystation.spi.cluster.FeatureLevel;
 
 import org.jspecify.annotations.Nullable;
 
@@ -43,18 +41,13 @@ public final class OidcConfiguration {
 
     private final ActionContext context;
     private final KeyValueCache shared;
-    private final ClusterFeatures features;
     private final Supplier<List<String>> consoleUrls;
 
     /** Creates the feature; {@code consoleUrls} lists all consoles, starting with this node's. */
     public OidcConfiguration(
-            ActionContext context,
-            KeyValueCache shared,
-            ClusterFeatures features,
-            Supplier<List<String>> consoleUrls) {
+            ActionContext context, KeyValueCache shared, Supplier<List<String>> consoleUrls) {
         this.context = context;
         this.shared = shared;
-        this.features = features;
         this.consoleUrls = consoleUrls;
     }
 
@@ -81,7 +74,7 @@ public final class OidcConfiguration {
     /**
      * Replaces the settings. It does not contact the provider, so it also works during an outage.
      *
-     * @throws ManagementException INVALID for a bad value, CONFLICT below feature level 3
+     * @throws ManagementException INVALID for a bad value
      */
     @Endpoint(
             route = "PUT /sign-in/oidc",
@@ -94,10 +87,6 @@ public final class OidcConfiguration {
                 SET_OIDC,
                 new Change(TARGET, describeSaved(), after),
                 () -> {
-                    if (!features.isEnabled(FeatureLevel.V3)) {
-                        throw new ManagementException(
-                                Reason.CONFLICT, features.obstacle(FeatureLevel.V3, TARGET));
-                    }
                     settings.validate();
                     shared.change(seen -> {
                         settings.roles().requireRoles(seen);

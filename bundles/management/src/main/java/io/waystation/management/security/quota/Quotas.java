@@ -6,8 +6,6 @@ import io.waystation.management.ActionContext;
 import io.waystation.management.Change;
 import io.waystation.management.Default;
 import io.waystation.management.Endpoint;
-import io.waystation.management.ManagementException;
-import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.Resource;
 import io.waystation.management.Role;
 import io.waystation.management.core.connect.ClusterStatus;
@@ -15,8 +13,6 @@ import io.waystation.management.core.connect.GroupReader;
 import io.waystation.management.core.connect.ReplicaFacts;
 import io.waystation.management.core.state.KeyValueCache;
 import io.waystation.management.security.quota.Quota.Kind;
-import io.waystation.spi.cluster.ClusterFeatures;
-import io.waystation.spi.cluster.FeatureLevel;
 
 import java.util.Collection;
 import java.util.List;
@@ -36,17 +32,11 @@ public final class Quotas {
 
     private final ActionContext context;
     private final KeyValueCache shared;
-    private final ClusterFeatures features;
     private final GroupReader reader;
 
-    public Quotas(
-            ActionContext context,
-            KeyValueCache shared,
-            ClusterFeatures features,
-            GroupReader reader) {
+    public Quotas(ActionContext context, KeyValueCache shared, GroupReader reader) {
         this.context = context;
         this.shared = shared;
-        this.features = features;
         this.reader = reader;
     }
 
@@ -135,11 +125,6 @@ public final class Quotas {
                 PUT_QUOTA,
                 new Change(quota.key(), describe(quota.key()), quota.describe()),
                 () -> {
-                    if (!features.isEnabled(FeatureLevel.V3)) {
-                        throw new ManagementException(
-                                Reason.CONFLICT,
-                                features.obstacle(FeatureLevel.V3, "A rate limit"));
-                    }
                     shared.change(now -> StoredQuotas.put(now, quota));
                 });
         return quota;

@@ -9,7 +9,6 @@ import io.waystation.management.core.rpc.NodeCalls;
 import io.waystation.management.core.rpc.NodeOutcomes;
 import io.waystation.management.core.state.SecretCipher;
 import io.waystation.spi.NodeId;
-import io.waystation.spi.cluster.FeatureLevel;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -67,8 +66,7 @@ final class KeyExchange implements SecretCipher.Peers, AutoCloseable {
         this.ring = ring;
         this.transport = transport;
         this.calls = calls;
-        cipher =
-                new SecretCipher(ring, () -> transport.features().isEnabled(FeatureLevel.V3), this);
+        cipher = new SecretCipher(ring, () -> transport.features().clusterId().isPresent(), this);
     }
 
     SecretCipher cipher() {

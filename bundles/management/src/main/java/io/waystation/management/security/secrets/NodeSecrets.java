@@ -16,7 +16,6 @@ import io.waystation.management.core.state.SecretView;
 import io.waystation.management.core.state.ValueFile;
 import io.waystation.spi.alarm.ReplicaAlarm;
 import io.waystation.spi.cluster.ClusterFeatures;
-import io.waystation.spi.cluster.FeatureLevel;
 
 import org.osgi.framework.BundleContext;
 import org.osgi.service.component.annotations.Activate;
@@ -35,8 +34,8 @@ import java.util.Optional;
 
 /**
  * Provides the encryption of stored secrets on every node, with or without a console. It keeps the
- * cluster's key in this node's key file, and encrypts the secrets that were stored before feature
- * level 3. Thread-safe.
+ * cluster's key in this node's key file, and encrypts the secrets that are stored in plaintext.
+ * Thread-safe.
  */
 @Component(
         service = {NodeSecrets.class, CipherSource.class, NodeAlarmSource.class},
@@ -152,7 +151,7 @@ public final class NodeSecrets implements CipherSource, NodeAlarmSource {
             return;
         }
         try {
-            // This also converts the files after a finalization.
+            // This also repeats a failed write of the image.
             store.refresh();
             if (!maintain(store.view()).isEmpty()) {
                 store.change(_ -> cipher.unprotected(store.view()));
@@ -165,9 +164,7 @@ public final class NodeSecrets implements CipherSource, NodeAlarmSource {
     /** Keeps the cluster's key in the key file, and returns the next secrets to encrypt. */
     private Map<String, String> maintain(SecretView view) {
         ring.find(view.keyId()).ifPresent(ring::select);
-        if (view.isLocked()
-                || !features.isEnabled(FeatureLevel.V3)
-                || view.stored().equals(migrated)) {
+        if (view.isLocked() || features.clusterId().isEmpty() || view.stored().equals(migrated)) {
             return Map.of();
         }
         Map<String, String> due = cipher.unprotected(view);

@@ -18,7 +18,6 @@ import io.waystation.management.core.operation.OperationType;
 import io.waystation.management.core.rpc.NodeCalls;
 import io.waystation.management.core.state.KeyValueCache;
 import io.waystation.management.core.state.SecretCipher;
-import io.waystation.spi.cluster.FeatureLevel;
 
 import java.util.List;
 import java.util.Optional;
@@ -147,10 +146,6 @@ public final class Rotations {
     }
 
     private void check(RotationInput input) {
-        if (!transport.features().isEnabled(FeatureLevel.V4)) {
-            throw new ManagementException(
-                    Reason.INVALID, transport.features().obstacle(FeatureLevel.V4, "A rotation"));
-        }
         for (String node : input.excluded()) {
             if (transport.nodes().stream().noneMatch(known -> known.value().equals(node))) {
                 throw Rejection.NO_NODE.exception(node);

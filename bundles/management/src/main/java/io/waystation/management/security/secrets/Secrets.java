@@ -9,7 +9,6 @@ import io.waystation.management.Change;
 import io.waystation.management.Default;
 import io.waystation.management.Endpoint;
 import io.waystation.management.ManagementException;
-import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.Rejection;
 import io.waystation.management.Role;
 import io.waystation.management.core.state.KeyValueCache;
@@ -81,7 +80,7 @@ public final class Secrets {
     private SecretsStatus readStatus() {
         SecretView view = store.view();
         return new SecretsStatus(
-                node.features().isEnabled(FeatureLevel.V3),
+                node.features().clusterId().isPresent(),
                 view.keyId(),
                 SecretCipher.countPlaintext(view.stored()),
                 view.unreadable().stream().filter(SecretEntries::isSecret).count(),
@@ -102,11 +101,6 @@ public final class Secrets {
                 new Change("recovery passphrase", "", ""),
                 () -> {
                     checkLength(passphrase, PASSPHRASE_CHARS_MIN);
-                    if (!node.features().isEnabled(FeatureLevel.V3)) {
-                        throw new ManagementException(
-                                Reason.INVALID,
-                                node.features().obstacle(FeatureLevel.V3, "A recovery passphrase"));
-                    }
                     String forBackups = BackupSettings.derive(passphrase);
                     store.changeStored(view -> recoveryEntries(view, passphrase, forBackups));
                     return readStatus();

@@ -7,7 +7,7 @@ import java.util.List;
 /**
  * The state of encryption at rest. Immutable.
  *
- * @param enabled whether the feature level allows encryption
+ * @param enabled false while the responding node has not joined its cluster
  * @param keyId the id of the cluster's key; empty until there is a secret or a passphrase
  * @param plaintextEntries the number of secret entries that are not encrypted yet
  * @param unreadableEntries the number of entries that the responding node cannot decrypt

@@ -6,12 +6,9 @@ import io.waystation.management.Body;
 import io.waystation.management.Change;
 import io.waystation.management.Endpoint;
 import io.waystation.management.ManagementException;
-import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.Role;
 import io.waystation.management.TestReport;
 import io.waystation.management.core.state.KeyValueCache;
-import io.waystation.spi.cluster.ClusterFeatures;
-import io.waystation.spi.cluster.FeatureLevel;
 
 /** Configures, tests and observes audit forwarding on behalf of one operator. Thread-safe. */
 public final class AuditForwarding {
@@ -21,17 +18,11 @@ public final class AuditForwarding {
 
     private final ActionContext context;
     private final KeyValueCache shared;
-    private final ClusterFeatures features;
     private final SyslogForwarder forwarder;
 
-    public AuditForwarding(
-            ActionContext context,
-            KeyValueCache shared,
-            ClusterFeatures features,
-            SyslogForwarder forwarder) {
+    public AuditForwarding(ActionContext context, KeyValueCache shared, SyslogForwarder forwarder) {
         this.context = context;
         this.shared = shared;
-        this.features = features;
         this.forwarder = forwarder;
     }
 
@@ -47,7 +38,7 @@ public final class AuditForwarding {
     /**
      * Stores the receiver for all nodes. It need not be reachable.
      *
-     * @throws ManagementException INVALID if the request is invalid, or below feature level 3
+     * @throws ManagementException INVALID if the request is invalid
      */
     @Endpoint(
             route = "PUT /audit/syslog",
@@ -58,10 +49,6 @@ public final class AuditForwarding {
                 CHANGE_SYSLOG,
                 describe(request),
                 () -> {
-                    requireLevel(FeatureLevel.V3, "Audit forwarding");
-                    if (request.framing() == SyslogFraming.NEWLINE) {
-                        requireLevel(FeatureLevel.V4, "Newline framing");
-                    }
                     shared.change(now -> request.resolve(SyslogTarget.in(now)).changes());
                 });
         forwarder.poll();
@@ -81,12 +68,6 @@ public final class AuditForwarding {
                 TEST_SYSLOG,
                 describe(request),
                 () -> forwarder.test(request.resolve(SyslogTarget.in(shared.current()))));
-    }
-
-    private void requireLevel(FeatureLevel level, String feature) {
-        if (!features.isEnabled(level)) {
-            throw new ManagementException(Reason.INVALID, features.obstacle(level, feature));
-        }
     }
 
     private Change describe(SyslogRequest request) {

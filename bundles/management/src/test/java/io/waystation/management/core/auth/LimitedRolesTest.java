@@ -18,9 +18,6 @@ import io.waystation.management.core.state.JsonMappers;
 import io.waystation.management.messaging.ConsumerGroups;
 import io.waystation.management.messaging.Topics;
 import io.waystation.management.messaging.quarantine.Quarantines;
-import io.waystation.spi.cluster.ClusterFeatures;
-import io.waystation.spi.cluster.ClusterId;
-import io.waystation.spi.cluster.FeatureLevel;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -38,7 +35,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Tests what limited roles permit, and how they are stored. */
-final class LimitedRolesTest implements ClusterFeatures {
+final class LimitedRolesTest {
     private static final LimitedRole ORDERS =
             new LimitedRole(
                     "orders",
@@ -58,7 +55,6 @@ final class LimitedRolesTest implements ClusterFeatures {
     private final Accounts accounts;
     private final ActionGuard guard;
     private final LimitedRoles roles;
-    private FeatureLevel level = FeatureLevel.V4;
 
     LimitedRolesTest(@TempDir Path directory) {
         InstantSource clock = () -> Instant.ofEpochMilli(nowMs.get());
@@ -71,7 +67,6 @@ final class LimitedRolesTest implements ClusterFeatures {
                 new LimitedRoles(
                         as(Grant.of(Role.ADMINISTRATOR)),
                         metadata.store(),
-                        this,
                         new ExternalUsers(List.of(), guard, sessions));
         roles.save(null, ORDERS);
     }
@@ -244,8 +239,6 @@ final class LimitedRolesTest implements ClusterFeatures {
         assertRefused(
                 "does not exist",
                 () -> accounts.add("ann", new Grant(null, List.of("typo")), "a long password"));
-        level = FeatureLevel.V3;
-        assertRefused("level 4", () -> roles.save(ORDERS, ORDERS));
     }
 
     private ActionContext as(Grant grant) {
@@ -255,15 +248,5 @@ final class LimitedRolesTest implements ClusterFeatures {
     private static void assertRefused(String expected, Executable call) {
         String message = String.valueOf(assertThrows(ManagementException.class, call).getMessage());
         assertTrue(message.contains(expected), message);
-    }
-
-    @Override
-    public FeatureLevel level() {
-        return level;
-    }
-
-    @Override
-    public Optional<ClusterId> clusterId() {
-        return Optional.empty();
     }
 }

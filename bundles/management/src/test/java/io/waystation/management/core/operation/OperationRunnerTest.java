@@ -59,7 +59,7 @@ final class OperationRunnerTest {
     private final List<AutoCloseable> opened = new ArrayList<>();
     private final BlockingQueue<Execution> turns = new LinkedBlockingQueue<>();
     private final CountDownLatch finish = new CountDownLatch(1);
-    private ClusterFeatures features = ManualController.features(FeatureLevel.V4);
+    private ClusterFeatures features = ManualController.features(FeatureLevel.LATEST);
 
     @AfterEach
     void stop() throws Exception {
@@ -216,7 +216,7 @@ final class OperationRunnerTest {
     @Test
     void aRestoredClusterContinuesNothingOfTheFormerOne() throws Exception {
         controller.set(1, Map.of("operations.running", STORED));
-        features = ClusterFeatures.fixed(FeatureLevel.V4, new ClusterId("f".repeat(32)));
+        features = ClusterFeatures.fixed(FeatureLevel.LATEST, new ClusterId("f".repeat(32)));
         OperationRunner runner = node("n1");
         assertEquals(List.of(), runner.ledger().conflicts(ROLLING_RESTART, ""));
         runner.poll();
@@ -224,17 +224,6 @@ final class OperationRunnerTest {
         assertFalse(
                 runner.isExecuting("ID")
                         || OperationStore.hasRunning(controller.state.keyValues()));
-    }
-
-    @Test
-    void belowLevel4AnOperationRunsWithoutBeingStored() throws Exception {
-        features = ManualController.features(FeatureLevel.V3);
-        OperationRunner runner = node("n1");
-        String id = start(runner, REPAIR, "");
-        assertBlocked(runner, ROLLING_RESTART, "");
-        finish.countDown();
-        assertEquals(State.DONE, awaitEnd(runner, id).state());
-        assertEquals(Map.of(), controller.state.keyValues().withPrefix("operations."));
     }
 
     @Test

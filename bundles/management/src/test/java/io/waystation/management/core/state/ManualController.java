@@ -29,11 +29,7 @@ public final class ManualController implements KeyValueCache.Source {
 
     /** Starts a node of this controller's cluster. */
     public NodeMetadata node(Path data) {
-        return node(data, FeatureLevel.LATEST);
-    }
-
-    public NodeMetadata node(Path data, FeatureLevel level) {
-        return NodeMetadata.open(data, features(level), Optional.of(this));
+        return NodeMetadata.open(data, features(FeatureLevel.LATEST), Optional.of(this));
     }
 
     public static ClusterFeatures features(FeatureLevel level) {
@@ -81,7 +77,7 @@ public final class ManualController implements KeyValueCache.Source {
         ControllerState.Outcome outcome =
                 read().apply(
                                 new ChangeKeyValues(
-                                        ++request, seenRevision, changes, FeatureLevel.V4));
+                                        ++request, seenRevision, changes, FeatureLevel.LATEST));
         state = outcome.state();
         return outcome.verdict() == Verdict.CONFIRMED;
     }

@@ -1,16 +1,11 @@
 package io.waystation.management.monitoring.alert;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import io.waystation.management.ManagementException;
 import io.waystation.management.core.metadata.NodeMetadata;
 import io.waystation.management.core.state.Setting;
 import io.waystation.management.monitoring.alert.ClusterAlarm.State;
 import io.waystation.spi.alarm.ReplicaAlarm;
-import io.waystation.spi.cluster.ClusterFeatures;
-import io.waystation.spi.cluster.ClusterId;
-import io.waystation.spi.cluster.FeatureLevel;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -18,10 +13,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;
 import java.time.Instant;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
-import java.util.Random;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -50,11 +43,7 @@ final class HandlingStoreTest {
     HandlingStoreTest(@TempDir Path directory) {
         metadata = NodeMetadata.standalone(directory);
         metadata.store().change(_ -> Map.of(Setting.MAIL_SERVER.key(), "smtp://127.0.0.1:1"));
-        store =
-                new HandlingStore(
-                        metadata.store(),
-                        ClusterFeatures.latest(),
-                        () -> Instant.ofEpochMilli(nowMs));
+        store = new HandlingStore(metadata.store(), () -> Instant.ofEpochMilli(nowMs));
     }
 
     @AfterEach
@@ -71,18 +60,6 @@ final class HandlingStoreTest {
         assertEquals(
                 AlarmHandling.NONE.with(OF_N1).with(ON_N1).withRestart("n2", "ann", 0),
                 store.current());
-    }
-
-    @Test
-    void writesNothingBeforeTheUpgradeIsFinalized() {
-        ClusterFeatures level3 =
-                ClusterFeatures.fixed(FeatureLevel.V3, ClusterId.generate(new Random(1)));
-        HandlingStore early = new HandlingStore(metadata.store(), level3, InstantSource.system());
-
-        early.planRestart("n2", "ann");
-        assertThrows(ManagementException.class, () -> early.change(now -> now.with(OF_N1)));
-
-        assertEquals(AlarmHandling.NONE, store.current());
     }
 
     @Test

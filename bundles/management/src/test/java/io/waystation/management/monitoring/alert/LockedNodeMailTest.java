@@ -86,7 +86,7 @@ final class LockedNodeMailTest implements SecretCipher.Peers {
     /** Stores the settings under one node's key, and reads them on a node that has none. */
     private SecretView locked() throws IOException {
         Map<String, String> stored =
-                cipher("a").encrypt(SecretView.EMPTY, settings, FeatureLevel.V3, false);
+                cipher("a").encrypt(SecretView.EMPTY, settings, FeatureLevel.LATEST, false);
         SecretView view = cipher("b").reader(() -> {}).open(new KeyValues(1, stored, List.of()));
         assertTrue(view.isLocked());
         return view;

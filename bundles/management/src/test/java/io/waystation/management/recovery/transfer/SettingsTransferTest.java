@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.waystation.controller.KeyValues;
-import io.waystation.controller.compat.SharedLimits;
+import io.waystation.internal.site.SharedSettings.Section;
 import io.waystation.internal.site.SiteConfiguration;
 import io.waystation.internal.store.BackupSettings;
 import io.waystation.internal.store.RestoredGroup;
@@ -16,9 +16,7 @@ import io.waystation.management.core.state.KeyValueCache;
 import io.waystation.management.core.state.SecretFeature;
 import io.waystation.management.security.acl.ClientUserMergeRules;
 import io.waystation.spi.WaystationException;
-import io.waystation.spi.cluster.ClusterFeatures;
 import io.waystation.spi.cluster.ClusterId;
-import io.waystation.spi.cluster.FeatureLevel;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -35,8 +33,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 
 /** Tests the transfer of users and settings between two standalone sites, and through a backup. */
 final class SettingsTransferTest {
@@ -68,7 +64,6 @@ final class SettingsTransferTest {
                             store,
                             new MirroredSections(
                                     Optional.empty(), () -> SiteConfiguration.NONE, _ -> false),
-                            ClusterFeatures.latest(),
                             audited::add,
                             () -> Instant.ofEpochMilli(nowMs++));
         }
@@ -115,19 +110,19 @@ final class SettingsTransferTest {
     }
 
     @Test
-    void usersThatASiteCannotHoldDoNotBlockTheLaterSections() {
-        b.store.useLimitsOf(
-                ClusterFeatures.fixed(
-                        FeatureLevel.V2, new ClusterId("0123456789abcdef0123456789abcdef")));
-        a.store.change(seen ->
-                IntStream.rangeClosed(0, SharedLimits.VALUES_MAX)
-                        .boxed()
-                        .collect(Collectors.toMap(i -> "client-user.u" + i, _ -> USER)));
+    void aSectionThatASiteCannotAdoptDoesNotBlockTheLaterSections() {
+        a.put("client-user.shop", USER);
         a.put("client-certificates.mode", "required");
         a.link.merge(b.link.export(), true);
 
+        List<Section> sections = new ArrayList<>(a.link.export());
+        sections.replaceAll(section ->
+                section.name().startsWith("CLIENT_USERS")
+                        ? new Section(section.name(), 1, Map.of("", "unknown format"))
+                        : section);
+
         WaystationException refusal =
-                assertThrows(WaystationException.class, () -> b.link.merge(a.link.export(), false));
+                assertThrows(WaystationException.class, () -> b.link.merge(sections, false));
         assertEquals(WaystationException.Category.ERROR, refusal.category());
         assertEquals("required", b.get("client-certificates.mode"));
     }
@@ -231,15 +226,6 @@ final class SettingsTransferTest {
                                 + "}],'bridges':[{'name':'in','paused':true,'stopped':true},"
                                 + "{'name':'out','retries':2}]}"),
                 b.get("bridges"));
-    }
-
-    @Test
-    void aBackupOmitsTheBridgesUntilTheUpgradeIsFinalized() throws IOException {
-        a.put("bridges", json("{'brokers':[],'bridges':[{'name':'in'}]}"));
-        a.store.useLimitsOf(
-                ClusterFeatures.fixed(
-                        FeatureLevel.V4, new ClusterId("0123456789abcdef0123456789abcdef")));
-        assertFalse(capture(a, true).values().containsKey("bridges"));
     }
 
     private static BackupSettings capture(Site site, boolean isEncrypted) throws IOException {

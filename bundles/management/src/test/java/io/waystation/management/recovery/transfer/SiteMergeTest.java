@@ -6,9 +6,6 @@ import io.waystation.controller.DocumentType;
 import io.waystation.internal.site.SiteConfiguration;
 import io.waystation.management.core.metadata.NodeMetadata;
 import io.waystation.management.security.acl.ClientUsers;
-import io.waystation.spi.cluster.ClusterFeatures;
-import io.waystation.spi.cluster.ClusterId;
-import io.waystation.spi.cluster.FeatureLevel;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -28,7 +25,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Tests conflicting changes at two sites, and sites at different feature levels. */
+/** Tests conflicting changes at two sites. */
 final class SiteMergeTest {
     private static final String ADMIN = "ADMINISTRATOR hash 0 0 1";
     private static final String USER = "secret  *=PUB ";
@@ -42,10 +39,10 @@ final class SiteMergeTest {
         b = new Site(homeB);
     }
 
-    private final class Site implements ClusterFeatures {
+    private final class Site {
         final NodeMetadata metadata;
         final SiteSettings link;
-        FeatureLevel level = FeatureLevel.V4;
+        boolean sharesBridges;
 
         Site(Path home) {
             metadata = NodeMetadata.standalone(home);
@@ -55,8 +52,7 @@ final class SiteMergeTest {
                             new MirroredSections(
                                     Optional.empty(),
                                     () -> SiteConfiguration.NONE,
-                                    _ -> level.isAtLeast(FeatureLevel.V5)),
-                            this,
+                                    _ -> sharesBridges),
                             _ -> {},
                             () -> Instant.ofEpochMilli(nowMs++));
         }
@@ -71,6 +67,15 @@ final class SiteMergeTest {
             link.merge(List.of(), this == a);
         }
 
+        /** Stores documents as a site did that could exchange only whole sections. */
+        void putStamped(long version, Map<String, String> documents) {
+            Map<String, String> changes = new TreeMap<>(documents);
+            for (SettingsSection section : SettingsSection.values()) {
+                changes.putAll(new SectionStamp(version, "former").toChange(section.name()));
+            }
+            putAll(changes);
+        }
+
         Map<String, String> documents() {
             Map<String, String> documents = new TreeMap<>(metadata.store().current().values());
             documents
@@ -78,16 +83,6 @@ final class SiteMergeTest {
                     .removeIf(
                             key -> DocumentType.of(key).scope() != DocumentType.Scope.INSTALLATION);
             return documents;
-        }
-
-        @Override
-        public FeatureLevel level() {
-            return level;
-        }
-
-        @Override
-        public Optional<ClusterId> clusterId() {
-            return Optional.empty();
         }
     }
 
@@ -179,23 +174,6 @@ final class SiteMergeTest {
     }
 
     @Test
-    void sitesMergeByKeyOnceBothAreFinalized() {
-        b.level = FeatureLevel.V3;
-        a.putAll(Map.of("client-user.first", USER, "client-user.second", USER));
-        assertMergedTo(a.documents());
-        assertEquals(
-                Map.of(), b.metadata.store().current().withPrefix(DocumentType.KEY_VERSIONS.key()));
-
-        b.put("client-user.first", "");
-        b.level = FeatureLevel.V4;
-        assertMergedTo(Map.of("client-user.second", USER));
-
-        a.put("client-user.second", "");
-        b.put("client-user.third", USER);
-        assertMergedTo(Map.of("client-user.third", USER));
-    }
-
-    @Test
     void limitingAnAccountWinsOverAConcurrentChangeOfItsPassword() {
         a.put("account.bob", "OPERATOR old 0 0 1");
         assertMergedTo(a.documents());
@@ -204,33 +182,12 @@ final class SiteMergeTest {
         assertMergedTo(Map.of("limited-account.bob", "NONE+orders new 0 0 4"));
     }
 
-    @Test
-    void anOlderSiteNeitherGetsNorRemovesNorWidensALimitedAccount() {
-        b.level = FeatureLevel.V3;
-        a.put("account.bob", "OPERATOR h 0 0 1");
-        assertMergedTo(a.documents());
-        String limited = "NONE+orders h 0 0 2";
-        a.putAll(Map.of("account.bob", "", "limited-account.bob", limited));
-        // The later change sends the whole section, in which the account is still unlimited.
-        b.put("account.ann", ADMIN);
-        exchange();
-        exchange();
-        assertEquals(Map.of("account.ann", ADMIN), b.documents());
-
-        b.level = FeatureLevel.V4;
-        assertMergedTo(Map.of("account.ann", ADMIN, "limited-account.bob", limited));
-    }
-
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void aSiteThatChangesAccountsAndThenFinalizesKeepsThemLimited(boolean mirrorMergesFirst) {
-        b.level = FeatureLevel.V3;
-        a.put("account.bob", "OPERATOR h 0 0 1");
-        assertMergedTo(a.documents());
+    void theNewerStampOfAnUpgradedSiteKeepsAccountsLimited(boolean mirrorMergesFirst) {
         String limited = "NONE+orders h 0 0 2";
-        a.putAll(Map.of("account.bob", "", "limited-account.bob", limited));
-        b.put("account.ann", ADMIN);
-        b.level = FeatureLevel.V4;
+        a.putStamped(5, Map.of("limited-account.bob", limited));
+        b.putStamped(999_999, Map.of("account.bob", "OPERATOR h 0 0 1", "account.ann", ADMIN));
         if (!mirrorMergesFirst) {
             a.link.merge(b.link.export(), true);
         }
@@ -241,45 +198,34 @@ final class SiteMergeTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"sign-in.ldap.secret.0, groupBase", "sign-in.oidc.settings.0, issuer"})
-    void anOlderSiteKeepsTheGroupsOfLimitedRolesUnlessItChangesTheProvider(
-            String key, String provider) {
+    @CsvSource({
+        "sign-in.ldap.secret.0, groupBase, first",
+        "sign-in.ldap.secret.0, groupBase, second",
+        "sign-in.oidc.settings.0, issuer, first",
+        "sign-in.oidc.settings.0, issuer, second"
+    })
+    void anUpgradedSiteKeepsTheGroupsOfLimitedRolesUnlessItHasChangedTheProvider(
+            String key, String field, String provider) {
         String settings = "{'%s':'%s','roles':{'viewers':['%s']%s}}".replace('\'', '"');
         String limited = ",\"limited\":{\"orders\":[\"team\"]}";
-        b.level = FeatureLevel.V3;
-        a.put(key, settings.formatted(provider, "first", "staff", limited));
-        assertMergedTo(a.documents());
-
-        b.put(key, settings.formatted(provider, "first", "all", ""));
+        a.putStamped(5, Map.of(key, settings.formatted(field, "first", "staff", limited)));
+        b.putStamped(999_999, Map.of(key, settings.formatted(field, provider, "all", "")));
         exchange();
-        assertMergedTo(Map.of(key, settings.formatted(provider, "first", "all", limited)));
 
-        b.put(key, settings.formatted(provider, "second", "all", ""));
-        assertMergedTo(b.documents());
+        String kept = provider.equals("first") ? limited : "";
+        assertMergedTo(Map.of(key, settings.formatted(field, provider, "all", kept)));
     }
 
     @Test
-    void aNewPairingOverridesTheVersionsThatAnOlderMirrorHasKept() {
-        b.level = FeatureLevel.V3;
-        b.putAll(Map.of("account.tester", ADMIN, "dr-version.ACCOUNTS", "999999 former"));
-        a.put("account.ann", ADMIN);
-        a.putAll(a.link.claims());
-        assertMergedTo(Map.of("account.ann", ADMIN));
-
-        b.put("account.bob", ADMIN);
-        assertMergedTo(b.documents());
-    }
-
-    @Test
-    void bridgesFollowOnceBothSitesAreFinalizedAndThenMergeOneByOne() {
-        a.level = FeatureLevel.V5;
+    void bridgesFollowOnceBothSitesShareThemAndThenMergeOneByOne() {
+        a.sharesBridges = true;
         a.putAll(bridges("old", "in"));
         b.putAll(bridges("old", "stray"));
         exchange();
         assertEquals(bridges("old", "in"), a.documents());
         assertEquals(bridges("old", "stray"), b.documents());
 
-        b.level = FeatureLevel.V5;
+        b.sharesBridges = true;
         assertMergedTo(bridges("old", "in"));
         a.putAll(bridges("old", "in", "out"));
         b.putAll(bridges("old", "back"));
@@ -289,8 +235,8 @@ final class SiteMergeTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void noBridgeIsLeftWithoutItsBroker(boolean isCreatedAtPrimary) {
-        a.level = FeatureLevel.V5;
-        b.level = FeatureLevel.V5;
+        a.sharesBridges = true;
+        b.sharesBridges = true;
         a.putAll(bridges("old"));
         assertMergedTo(bridges("old"));
         (isCreatedAtPrimary ? a : b).putAll(bridges("old", "in"));

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.waystation.controller.KeyValues;
 import io.waystation.controller.Verdict;
-import io.waystation.controller.compat.SharedLimits;
 import io.waystation.internal.access.AccessRules;
 import io.waystation.internal.access.ClientRights;
 import io.waystation.internal.access.Permission;
@@ -26,7 +25,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Tests changes to client users against the shared key-value store and its size limits. */
@@ -35,10 +33,6 @@ final class ClientUserChangesTest {
     private static final ClientUser SHOP =
             new ClientUser(
                     "shop", false, Map.of("orders", "PUB|SUB", "a|b*", "SUB"), Map.of("*", "SUB"));
-
-    private static final ClusterFeatures LEVEL_2 =
-            ClusterFeatures.fixed(
-                    FeatureLevel.V2, new ClusterId("0123456789abcdef0123456789abcdef"));
 
     private long nowMs = 1_000;
     private final AccessTable table = new AccessTable(() -> Instant.ofEpochMilli(nowMs));
@@ -109,7 +103,7 @@ final class ClientUserChangesTest {
             assertRejected(Reason.INVALID, () -> add(withJms(Map.of(pattern, "PUB")), SECRET));
         }
         write(add(SHOP, SECRET));
-        features = ClusterFeatures.fixed(FeatureLevel.V6, new ClusterId("abc"));
+        features = ClusterFeatures.fixed(new FeatureLevel(6), new ClusterId("abc"));
         assertRejected(Reason.INVALID, () -> change(SHOP, withJms(Map.of())));
     }
 
@@ -235,29 +229,6 @@ final class ClientUserChangesTest {
     }
 
     @Test
-    void belowLevel3NothingIsStoredThatTheEarlierReleaseMisreads() {
-        features = LEVEL_2;
-        assertRejected(Reason.INVALID, () -> add(SHOP, "p@ss #word1"));
-        write(add(SHOP, SECRET));
-        assertRejected(Reason.INVALID, () -> rotate("second-key", 0, false));
-        write(rotate("second-key", nowMs, false));
-        assertEquals("second-key  a|b*=SUB,orders=PUB|SUB *=SUB", values().get("client-user.shop"));
-    }
-
-    @Test
-    void belowLevel3ClientUsersMayTakeAllEntries() {
-        features = LEVEL_2;
-        write(addAll(IntStream.range(0, 498).mapToObj(i -> "u" + i).toList()));
-        write(add(SHOP, SECRET));
-        assertEquals(SharedLimits.VALUES_MAX, values().size());
-        String refusal =
-                shared.exceededLimit(shared.command(0, addAll(List.of("more")), features))
-                        .toString();
-        assertTrue(refusal.contains("share 500 entries until the upgrade"), refusal);
-        write(ClientUserChanges.remove(values(), "u0"));
-    }
-
-    @Test
     void aBatchIsCheckedAsAWhole() {
         assertRejected(Reason.CONFLICT, () -> addAll(List.of("a", "b", "a")));
         String error =
@@ -277,8 +248,7 @@ final class ClientUserChangesTest {
         return ClientUserChanges.rotate(
                 values(),
                 new ClientUserChanges.Rotation("shop", secretKey, expiresAtMs, replace),
-                nowMs,
-                features);
+                nowMs);
     }
 
     private Map<String, String> change(ClientUser seen, ClientUser desired) {

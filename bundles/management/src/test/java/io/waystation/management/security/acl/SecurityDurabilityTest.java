@@ -8,9 +8,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.waystation.controller.KeyValues;
 import io.waystation.internal.access.ClientAccess;
 import io.waystation.internal.file.DurableFiles;
-import io.waystation.internal.site.SharedSettings;
 import io.waystation.internal.site.SiteConfiguration;
 import io.waystation.internal.store.BackupSettings;
+import io.waystation.management.core.conversion.OldFiles;
 import io.waystation.management.core.metadata.NodeMetadata;
 import io.waystation.management.core.state.H2Database;
 import io.waystation.management.core.state.KeyValueCache;
@@ -20,7 +20,6 @@ import io.waystation.management.recovery.transfer.MirroredSections;
 import io.waystation.management.recovery.transfer.SiteSettings;
 import io.waystation.spi.alarm.ReplicaAlarm;
 import io.waystation.spi.cluster.ClusterFeatures;
-import io.waystation.spi.cluster.FeatureLevel;
 
 import jdk.jfr.Recording;
 import jdk.jfr.consumer.RecordedEvent;
@@ -58,7 +57,6 @@ final class SecurityDurabilityTest {
 
     @TempDir Path directory = Path.of("");
     private Path home = Path.of("");
-    private FeatureLevel level = FeatureLevel.V4;
 
     /** The components of a standalone node, wired together as the management service wires them. */
     private final class Node implements AutoCloseable {
@@ -68,7 +66,7 @@ final class SecurityDurabilityTest {
 
         Node(Path home) {
             Path data = home.resolve("data");
-            metadata = NodeMetadata.open(data, ManualController.features(level), Optional.empty());
+            metadata = NodeMetadata.standalone(data);
             store = metadata.store();
             access =
                     new NodeAccess(
@@ -129,49 +127,39 @@ final class SecurityDurabilityTest {
         }
     }
 
-    private void useLevel(int number) throws IOException {
-        level = new FeatureLevel(number);
-        deleteTree(home);
-        createUsers();
-    }
-
     private static ClientUser user(String name) {
         return new ClientUser(name, false, Map.of(), Map.of());
     }
 
     @Test
-    void aChangeFromTheOtherSiteIsInForceWhenItsMergeReturns() {
-        try (Node node = new Node(home)) {
-            SiteSettings settings =
-                    new SiteSettings(
-                            node.store,
-                            new MirroredSections(
-                                    Optional.empty(), () -> SiteConfiguration.NONE, _ -> false),
-                            ClusterFeatures.latest(),
-                            _ -> {},
-                            InstantSource.system());
-            node.change(_ -> Map.of("account.ada", ""));
-            node.restrictAccess();
-            List<SharedSettings.Section> restricted =
-                    settings.export().stream()
-                            .filter(each -> each.name().equals("CLIENT_USERS"))
-                            .map(each ->
-                                    new SharedSettings.Section(
-                                            each.name(), Long.MAX_VALUE / 2, each.values()))
-                            .toList();
-            node.change(seen -> ClientUserChanges.control(seen, false));
+    void aChangeFromTheOtherSiteIsInForceWhenItsMergeReturns(@TempDir Path otherData) {
+        try (Node node = new Node(home);
+                NodeMetadata other = NodeMetadata.standalone(otherData)) {
+            SiteSettings own = link(node.store);
+            SiteSettings mirror = link(other.store());
+            node.change(_ -> Map.of("account.ada", "", TOKEN, ""));
+            own.merge(mirror.export(), true);
+            mirror.merge(own.export(), false);
+            other.store().change(seen -> ClientUserChanges.control(seen.values(), true));
+            other.store().change(seen -> ClientUserChanges.remove(seen.values(), "former"));
             assertFalse(node.access.rules().isOn());
 
-            settings.merge(restricted, false);
+            own.merge(mirror.export(), true);
 
             node.assertRestricted();
         }
     }
 
-    @ParameterizedTest
-    @CsvSource({"3," + KEY_VALUES, "4," + IMAGE})
-    void changesSurviveAPowerFailure(int number, String firstCopy) throws IOException {
-        useLevel(number);
+    private static SiteSettings link(KeyValueCache store) {
+        return new SiteSettings(
+                store,
+                new MirroredSections(Optional.empty(), () -> SiteConfiguration.NONE, _ -> false),
+                _ -> {},
+                InstantSource.system());
+    }
+
+    @Test
+    void changesSurviveAPowerFailure() throws IOException {
         Path image;
         try (Node node = new Node(home)) {
             image = imageAfterPowerFailure(node::restrictAccess);
@@ -180,7 +168,7 @@ final class SecurityDurabilityTest {
         try (Node node = new Node(image)) {
             node.assertRestricted();
         }
-        Files.delete(image.resolve(firstCopy));
+        Files.delete(image.resolve(IMAGE));
         try (Node node = new Node(image)) {
             node.assertRestricted();
         }
@@ -198,26 +186,29 @@ final class SecurityDurabilityTest {
 
     @ParameterizedTest
     @CsvSource({
-        "3," + DATABASE + ",delete",
-        "3," + DATABASE + ",empty",
-        "3," + DATABASE + ",zero",
-        "3," + DATABASE + ",flip",
-        "3," + KEY_VALUES + ",delete",
-        "3," + KEY_VALUES + ",empty",
-        "3," + KEY_VALUES + ",flip",
-        "3," + COPY + ",delete",
-        "3," + COPY + ",empty",
-        "3," + COPY + ",flip",
-        "4," + IMAGE + ",delete",
-        "4," + IMAGE + ",empty",
-        "4," + IMAGE + ",flip",
-        "4," + SPARE + ",delete",
-        "4," + SPARE + ",zero"
+        DATABASE + ",delete",
+        DATABASE + ",empty",
+        DATABASE + ",zero",
+        DATABASE + ",flip",
+        KEY_VALUES + ",delete",
+        KEY_VALUES + ",empty",
+        KEY_VALUES + ",flip",
+        COPY + ",delete",
+        COPY + ",empty",
+        COPY + ",flip",
+        IMAGE + ",delete",
+        IMAGE + ",empty",
+        IMAGE + ",flip",
+        SPARE + ",delete",
+        SPARE + ",zero"
     })
-    void oneLostFileLosesNothingAndIsRepaired(int number, String file, String damage)
-            throws IOException {
-        useLevel(number);
+    void oneLostFileLosesNothingAndIsRepaired(String file, String damage)
+            throws IOException, SQLException {
         KeyValues before = restrictAccess();
+        boolean isOld = !file.startsWith(IMAGE);
+        if (isOld) {
+            OldFiles.write(home.resolve("data"), before);
+        }
         damage(home.resolve(file), damage);
 
         try (Node node = new Node(home)) {
@@ -230,7 +221,7 @@ final class SecurityDurabilityTest {
                     node.damagedFiles());
         }
         assertTrue(
-                Files.readString(home.resolve(file), StandardCharsets.ISO_8859_1)
+                Files.readString(home.resolve(isOld ? IMAGE : file), StandardCharsets.ISO_8859_1)
                         .contains("secret-of-the-shop"));
     }
 
@@ -252,9 +243,8 @@ final class SecurityDurabilityTest {
     }
 
     @Test
-    void beforeFinalizationClientUsersSurviveTheLossOfTheAccounts() throws IOException {
-        useLevel(3);
-        KeyValues _ = restrictAccess();
+    void inAnOldHomeClientUsersSurviveTheLossOfTheAccounts() throws IOException, SQLException {
+        OldFiles.write(home.resolve("data"), restrictAccess());
         damage(home.resolve(DATABASE), "zero");
         damage(home.resolve(KEY_VALUES), "zero");
         try (Node node = new Node(home)) {
@@ -298,9 +288,8 @@ final class SecurityDurabilityTest {
     }
 
     @Test
-    void acceptsWhatThePreviousReleaseChangedAfterADowngrade() throws IOException, SQLException {
-        useLevel(1);
-        KeyValues _ = restrictAccess();
+    void convertsRowsThatAreNewerThanTheFile() throws IOException, SQLException {
+        OldFiles.write(home.resolve("data"), restrictAccess());
         try (H2Database database = open(home)) {
             assertTrue(database.update("delete from key_value where name = 'access-control'"));
             assertTrue(database.update("update key_value_revision set revision = revision + 1"));

@@ -23,9 +23,6 @@ import io.waystation.management.TestReport;
 import io.waystation.management.core.metadata.NodeMetadata;
 import io.waystation.management.core.state.KeyValueCache;
 import io.waystation.management.security.oidc.TestProvider.Response;
-import io.waystation.spi.cluster.ClusterFeatures;
-import io.waystation.spi.cluster.ClusterId;
-import io.waystation.spi.cluster.FeatureLevel;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -33,7 +30,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -93,7 +89,6 @@ final class OidcConfigurationTest {
                 new OidcConfiguration(
                         new Administrator(audit, "admin", "127.0.0.1"),
                         shared,
-                        ClusterFeatures.latest(),
                         () -> List.of("https://a.example:8080", "https://b.example:8080"));
     }
 
@@ -151,21 +146,6 @@ final class OidcConfigurationTest {
                     SETTINGS.clientSecret(),
                     StoredOidc.read(shared.current()).orElseThrow().clientSecret());
         }
-    }
-
-    @Test
-    void savesNothingBeforeTheUpgradeIsFinalized() {
-        OidcConfiguration mixed =
-                new OidcConfiguration(
-                        new Administrator(audit, "admin", "127.0.0.1"),
-                        shared,
-                        ClusterFeatures.fixed(
-                                FeatureLevel.V2, ClusterId.generate(new SecureRandom())),
-                        List::of);
-        assertEquals(
-                Reason.CONFLICT,
-                assertThrows(ManagementException.class, () -> mixed.save(SETTINGS)).reason());
-        assertEquals(Map.of(), shared.current().values());
     }
 
     @Test

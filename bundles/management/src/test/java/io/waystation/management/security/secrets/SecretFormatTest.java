@@ -124,7 +124,7 @@ final class SecretFormatTest implements SecretCipher.Peers {
         assertEquals(Map.of(SecretEntries.OMITTED, "true"), view.plain().values());
         assertThrows(
                 ManagementException.class,
-                () -> cipher.encrypt(view, Map.of(MAIL, ""), FeatureLevel.V3, true));
+                () -> cipher.encrypt(view, Map.of(MAIL, ""), FeatureLevel.LATEST, true));
     }
 
     @Test

@@ -63,13 +63,7 @@ public final class JoinTokenPanel extends Div {
 
     private void create() {
         JoinTokens tokens = view.operator().feature(JoinTokens.class);
-        boolean expires = tokens.isAvailable();
-        token.setHelperText(
-                getTranslation(expires ? "growth.tokenHelp" : "growth.permanentTokenHelp"));
-        show(
-                expires
-                        ? tokens.create(JoinTokens.DEFAULT_MINUTES).joinToken()
-                        : view.operator().feature(NodeSetup.class).createJoinToken());
+        show(tokens.create(JoinTokens.DEFAULT_MINUTES).joinToken());
     }
 
     private void show(String joinToken) {

@@ -80,13 +80,7 @@ record PairingDialogs(ConsoleView view) {
                                                     view, pairing.previewJoin(token, asWitness)),
                             () -> pairing.join(token, asWitness));
                 },
-                joined ->
-                        view.showInfo(
-                                view.getTranslation(
-                                        joined.restart().isEmpty()
-                                                ? "pairing.joined"
-                                                : "pairing.joinedRestart",
-                                        joined.site())));
+                joined -> view.showInfo(view.getTranslation("pairing.joined", joined.site())));
     }
 
     void reissue() {

@@ -10,8 +10,6 @@ import io.waystation.launcher.home.StartException;
 
 import picocli.CommandLine.Option;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -50,22 +48,6 @@ public final class RollingOptions {
     public record Restart(
             String path, Map<String, Boolean> flags, String interrupted, Consumer<JsonNode> show) {}
 
-    /** Like {@link #run}, but first upgrades the nodes that need an {@link UpgradeDrain}. */
-    public void upgrade(
-            ConsoleCommand command, ApiClient client, Restart restart, Consumer<ApiClient> finish) {
-        UpgradeDrain drain =
-                new UpgradeDrain(command, restart.path(), Duration.ofSeconds(nodeTimeoutSeconds));
-        if (isDryRun || nodeTimeoutSeconds < 1 || !drain.run(client)) {
-            run(command, client, restart, finish);
-            return;
-        }
-        try (ApiClient session = command.connect()) {
-            run(command, session, restart, finish);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
-
     /**
      * Previews the restart with {@code --dry-run}, and otherwise runs it and follows its progress.
      *
@@ -91,7 +73,6 @@ public final class RollingOptions {
                 new OperationWait(command, client)
                         .every(Duration.ofSeconds(1))
                         .tolerating(Duration.ofSeconds(nodeTimeoutSeconds))) {
-            // The status route also exists on the earlier release from which an upgrade starts.
             JsonNode status =
                     wait.until(
                             session -> session.get(restart.path()),

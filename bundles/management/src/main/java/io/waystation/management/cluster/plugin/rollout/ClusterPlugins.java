@@ -17,8 +17,6 @@ import io.waystation.management.cluster.plugin.rollout.Rollout.StepState;
 import io.waystation.management.core.operation.OperationLedger;
 import io.waystation.management.core.operation.OperationType;
 import io.waystation.management.core.state.KeyValueCache;
-import io.waystation.spi.cluster.ClusterFeatures;
-import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.spi.text.Text;
 
 import org.osgi.framework.Version;
@@ -105,7 +103,7 @@ public final class ClusterPlugins {
         // This node is last, so that its console shows the progress for as long as possible.
         List<String> all = Stream.concat(peers.others().stream(), Stream.of(node())).toList();
         List<String> nodes = all.stream().filter(peers::isReachable).toList();
-        List<Text> obstacles = new ArrayList<>(levelObstacles());
+        List<Text> obstacles = new ArrayList<>();
         if (OptionalPlugin.named(file.symbolicName()).isPresent()) {
             obstacles.add(
                     Text.of(
@@ -136,13 +134,6 @@ public final class ClusterPlugins {
                 users.groups(strategies),
                 users.degraded(strategies),
                 obstacles);
-    }
-
-    private List<Text> levelObstacles() {
-        ClusterFeatures features = peers.transport().features();
-        return features.isEnabled(FeatureLevel.V3)
-                ? List.of()
-                : List.of(features.obstacle(FeatureLevel.V3, "Changing a plugin on all nodes"));
     }
 
     /** Returns a failed precondition while a plugin is being installed, and may be rolled back. */
@@ -236,7 +227,6 @@ public final class ClusterPlugins {
                 Plugins.REMOVE_PLUGIN,
                 new Change(name, "", "on all nodes"),
                 () -> {
-                    ManagementException.requireNone(levelObstacles());
                     store.refresh();
                     optional.installed(name)
                             .ifPresentOrElse(optional::remove, () -> removeJars(name));

@@ -4,7 +4,6 @@ import io.waystation.controller.DocumentType;
 import io.waystation.controller.KeyValues;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
-import io.waystation.spi.cluster.FeatureLevel;
 
 import org.jspecify.annotations.Nullable;
 
@@ -52,15 +51,6 @@ public enum OptionalPlugin {
         return Stream.of(values())
                 .filter(each -> each.pathPrefix != null && path.startsWith(each.pathPrefix))
                 .findFirst();
-    }
-
-    /** Returns the feature level from which every node has the plugin's jar. */
-    FeatureLevel level() {
-        return switch (this) {
-            case MIGRATION_ROCKETMQ, MIGRATION_JMS -> FeatureLevel.V4;
-            case PROTOCOL_HTTP -> FeatureLevel.V5;
-            case PROTOCOL_OPENWIRE, PROTOCOL_AMQP, PROTOCOL_STOMP -> FeatureLevel.V6;
-        };
     }
 
     public String symbolicName() {

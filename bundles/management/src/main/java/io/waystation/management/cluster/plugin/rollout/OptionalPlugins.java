@@ -9,7 +9,6 @@ import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.cluster.plugin.Plugins;
 import io.waystation.management.core.feature.PluginFeatures;
 import io.waystation.management.core.state.KeyValueCache;
-import io.waystation.spi.cluster.ClusterFeatures;
 
 import java.util.List;
 import java.util.Optional;
@@ -51,7 +50,7 @@ public final class OptionalPlugins {
             action = "INSTALL_PLUGIN",
             summary = "Checks that an optional plugin can be installed")
     public OptionalPluginStatus previewInstall(String name) {
-        return context.preview(Plugins.INSTALL_PLUGIN, () -> status(installable(name)));
+        return context.preview(Plugins.INSTALL_PLUGIN, () -> status(named(name)));
     }
 
     /**
@@ -71,22 +70,16 @@ public final class OptionalPlugins {
                 Plugins.INSTALL_PLUGIN,
                 new Change(name, "", "on all nodes"),
                 () -> {
-                    OptionalPlugin plugin = installable(name);
+                    OptionalPlugin plugin = named(name);
                     store.change(_ -> plugin.installation());
                     peers.requireAll(peers.reachable(), NodePlugins.REFRESH, plugin);
                     return status(plugin);
                 });
     }
 
-    private OptionalPlugin installable(String name) {
-        OptionalPlugin plugin =
-                OptionalPlugin.named(name)
-                        .orElseThrow(() -> ManagementException.notFound("plugin", name));
-        ClusterFeatures features = peers.transport().features();
-        if (!features.isEnabled(plugin.level())) {
-            throw new ManagementException(Reason.INVALID, features.obstacle(plugin.level(), name));
-        }
-        return plugin;
+    private static OptionalPlugin named(String name) {
+        return OptionalPlugin.named(name)
+                .orElseThrow(() -> ManagementException.notFound("plugin", name));
     }
 
     private OptionalPluginStatus status(OptionalPlugin plugin) {

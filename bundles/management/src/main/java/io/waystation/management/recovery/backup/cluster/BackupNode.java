@@ -13,7 +13,6 @@ import io.waystation.management.recovery.backup.repository.BackupRepository;
 import io.waystation.management.recovery.backup.repository.BackupTarget;
 import io.waystation.management.recovery.backup.repository.Series;
 import io.waystation.management.recovery.transfer.Attachments;
-import io.waystation.spi.cluster.FeatureLevel;
 
 import java.nio.file.Path;
 import java.time.InstantSource;
@@ -88,10 +87,7 @@ public record BackupNode(
                                                 "Node {0} has not joined its cluster yet",
                                                 id()))
                                 .value());
-        // A directory may be full of leftovers, and nodes of earlier releases delete them at any
-        // time.
-        return schedule.target().inBucket() && transport.features().isEnabled(FeatureLevel.V4)
-                ? series.resuming()
-                : series;
+        // A directory may be full of leftovers.
+        return schedule.target().inBucket() ? series.resuming() : series;
     }
 }

@@ -16,7 +16,6 @@ import io.waystation.management.recovery.backup.repository.Series;
 import io.waystation.management.recovery.backup.repository.StoredSeries;
 import io.waystation.management.recovery.transfer.BackupPassphrase;
 import io.waystation.spi.WaystationException;
-import io.waystation.spi.cluster.FeatureLevel;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -148,14 +147,9 @@ public final class ClusterBackupService implements AutoCloseable {
 
     /** Tests the target and stores the schedule. Returns the nodes that could not test it. */
     List<String> setSchedule(ScheduleRequest request) {
-        requireLevel(FeatureLevel.V3, "A cluster backup");
-        if (!request.timeOfDay().isEmpty()) {
-            requireLevel(FeatureLevel.V4, "A time of day for backups");
-        }
         node.shared().refresh();
         Optional<Schedule> seen = schedule();
         Schedule next = request.resolve(seen, node.shared());
-        requireLevel(next.target().requiredLevel(), "An addressing style or temporary credential");
         List<String> untested = probe.verify(next.target());
         writeMarker();
         node.shared()
@@ -173,13 +167,6 @@ public final class ClusterBackupService implements AutoCloseable {
                     return changes;
                 });
         return untested;
-    }
-
-    private void requireLevel(FeatureLevel level, String feature) {
-        if (!node.transport().features().isEnabled(level)) {
-            throw new ManagementException(
-                    Reason.INVALID, node.transport().features().obstacle(level, feature));
-        }
     }
 
     void removeSchedule() {

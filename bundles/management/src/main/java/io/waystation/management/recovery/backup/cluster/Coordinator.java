@@ -92,7 +92,7 @@ final class Coordinator implements Job {
                 <= nowMs;
     }
 
-    /** A run that began below feature level 4 has no operation that the runner could reassign. */
+    /** A run can outlast its operation, which a restore cancels and an old home never had. */
     private boolean isOrphan(ClusterRun run) {
         return runner.ledger().latest(TYPE, "").map(Operation::hasEnded).orElse(true)
                 && !(node.calls().isReachable(run.coordinator())

@@ -180,9 +180,6 @@ final class RunExecution {
      * Stores the plugins and the audit log. A local failure costs only them, and adds a warning.
      */
     private @Nullable List<Blob> attach(Series series, List<Text> warnings) {
-        if (!node.attachments().isEnabled()) {
-            return null;
-        }
         try {
             BlobStream blobs = series.newBlobs(run.id());
             node.attachments().write(blobs);

@@ -5,7 +5,6 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import io.waystation.management.Default;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
-import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.spi.settings.SettingText;
 import io.waystation.spi.text.Text;
 
@@ -180,13 +179,6 @@ public record BackupTarget(
 
     String bucket() {
         return BUCKET.matcher(location).replaceFirst("$1");
-    }
-
-    /** Returns the feature level from which all nodes understand this target. */
-    public FeatureLevel requiredLevel() {
-        return (addressing + sessionToken + credentialsFile).isEmpty()
-                ? FeatureLevel.V3
-                : FeatureLevel.V4;
     }
 
     /** Returns the prefix of all keys in the bucket, which is empty or ends with a slash. */

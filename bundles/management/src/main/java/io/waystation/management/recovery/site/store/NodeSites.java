@@ -21,7 +21,6 @@ import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
 import io.waystation.spi.alarm.ReplicaAlarm;
 import io.waystation.spi.cluster.ClusterFeatures;
-import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.spi.text.Text;
 
 import org.osgi.framework.BundleContext;
@@ -193,7 +192,9 @@ public final class NodeSites implements SiteConfigurations, NodeAlarmSource {
 
     @Override
     public SiteConfiguration replace(SiteConfiguration next) {
-        features.require(FeatureLevel.V3, "Changing the sites");
+        if (!local.isChangeable()) {
+            throw new WaystationException(Category.RETRY, Rejection.SITE_FORMING.text());
+        }
         SiteConfiguration valid = next.validated();
         for (int i = 0; i < ATTEMPTS_MAX; i++) {
             SiteConfiguration _ = refresh();

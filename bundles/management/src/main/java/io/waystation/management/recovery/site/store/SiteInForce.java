@@ -5,7 +5,6 @@ import io.waystation.management.ManagementException;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.cluster.ClusterFeatures;
 import io.waystation.spi.cluster.ClusterId;
-import io.waystation.spi.cluster.FeatureLevel;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -88,22 +87,20 @@ final class SiteInForce {
         if (isStandalone || files.isWitness()) {
             return false;
         }
-        // A new or emptied node is at level 1 until it has joined its cluster.
-        boolean isJoining =
-                !features.isEnabled(FeatureLevel.V2) && !features.isUpgradedFromFirstRelease();
         // A new cluster serves clients at once. Should its node turn out to join a paired site, it
         // has no site name until it hears from the controller, so it can write to no linked log.
         boolean mayBeNewCluster =
                 isInitialVoter && !features.isRejoining() && files.site().isEmpty();
-        return isChangeable() || (isJoining && !mayBeNewCluster);
+        return isChangeable() || !mayBeNewCluster;
     }
 
     State state() {
         return state;
     }
 
+    /** Returns false until a new or emptied node has joined its cluster. */
     boolean isChangeable() {
-        return features.isEnabled(FeatureLevel.V3);
+        return features.clusterId().isPresent();
     }
 
     /** Returns whether this node's copy is the only one, because no controller holds it. */
@@ -139,7 +136,7 @@ final class SiteInForce {
         return features.clusterId().map(ClusterId::value).orElse("");
     }
 
-    /** Looks for a replaced key store or a finalized upgrade, and repeats a failed write. */
+    /** Looks for a replaced key store or a completed join, and repeats a failed write. */
     synchronized void poll() {
         files = source.read();
         if (disk.hasFoundKey()) {

@@ -11,7 +11,6 @@ import io.waystation.internal.site.SiteKeys;
 import io.waystation.internal.tls.CertificateIssuer;
 import io.waystation.internal.tls.TlsIdentity;
 import io.waystation.spi.WaystationException;
-import io.waystation.spi.cluster.FeatureLevel;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -55,17 +54,11 @@ final class NodeSitesTest {
     }
 
     @Test
-    void theFilesAreInForceUntilFinalizationAndThenBecomeTheFirstRevision() throws IOException {
-        site.level = FeatureLevel.V2;
+    void theFilesOfTheFirstLinkedNodeBecomeTheFirstRevision() throws IOException {
         NodeSites withoutLink = site.start("n0", "dr.startupWaitMs=5");
         NodeSites first = site.start("n1", PAIRED);
         NodeSites second = site.start("n2", with("dr.nodes=a@h1:1,b@nat:1", "dr.witness=w:1"));
-        assertEquals(NODES, first.current().text("dr.nodes"));
-        assertRefused("finalize-upgrade", () -> set(first, "mode", "sync"));
-        assertEquals(Optional.empty(), SiteRevision.in(site.store));
-        assertFalse(Files.exists(site.copies("n1").getFirst()));
 
-        site.level = FeatureLevel.V3;
         assertEquals(0, withoutLink.refresh().revision());
         assertEquals(1, first.refresh().revision());
         assertEquals(first.current(), withoutLink.refresh());
@@ -170,9 +163,11 @@ final class NodeSitesTest {
 
     @Test
     void onlyTheInitialVotersOfANewClusterWithoutASiteNeedNotWait() throws IOException {
-        site.level = FeatureLevel.V1;
+        site.isJoining = true;
 
-        assertTrue(site.start("n1").current().isKnown());
+        NodeSites first = site.start("n1");
+        assertTrue(first.current().isKnown());
+        assertRefused("has not joined", () -> first.replace(first.current()));
         assertFalse(site.start("n2", "node.id=n2", "controller.voters=n1").current().isKnown());
         assertFalse(site.start("n3", PAIRED).current().isKnown());
     }

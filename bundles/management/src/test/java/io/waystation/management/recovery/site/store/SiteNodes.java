@@ -36,7 +36,7 @@ import java.util.Random;
  */
 final class SiteNodes implements KeyValueCache.Source, ClusterFeatures, AutoCloseable {
     volatile KeyValues store = new KeyValues(1, Map.of("account.admin", "x"), List.of());
-    volatile FeatureLevel level = FeatureLevel.V3;
+    volatile boolean isJoining;
     volatile String cluster = "first";
     volatile long nowMs = 1_000;
     boolean hasLeader = true;
@@ -108,19 +108,22 @@ final class SiteNodes implements KeyValueCache.Source, ClusterFeatures, AutoClos
     @Override
     public boolean change(long seenRevision, Map<String, String> changes) {
         KeyValues.Result result =
-                store.apply(new ChangeKeyValues(++requests, seenRevision, changes));
+                store.apply(
+                        new ChangeKeyValues(
+                                ++requests, seenRevision, changes, FeatureLevel.LATEST));
         store = result.keyValues();
         return result.verdict() == Verdict.CONFIRMED;
     }
 
     @Override
     public FeatureLevel level() {
-        return level;
+        return FeatureLevel.LATEST;
     }
 
     @Override
     public Optional<ClusterId> clusterId() {
-        return Optional.of(ClusterId.generate(new Random(cluster.hashCode())));
+        return Optional.of(ClusterId.generate(new Random(cluster.hashCode())))
+                .filter(_ -> !isJoining);
     }
 
     @Override

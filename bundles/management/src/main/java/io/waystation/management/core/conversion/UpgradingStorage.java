@@ -1,8 +1,7 @@
-package io.waystation.management.core.compat;
+package io.waystation.management.core.conversion;
 
 import io.waystation.controller.DocumentType;
 import io.waystation.controller.KeyValues;
-import io.waystation.controller.compat.SharedLimits;
 import io.waystation.internal.file.DurableFiles;
 import io.waystation.management.core.state.BrokerEntries;
 import io.waystation.management.core.state.DamageAlarms;
@@ -12,13 +11,10 @@ import io.waystation.management.core.state.ImageStorage;
 import io.waystation.management.core.state.MetadataImage;
 import io.waystation.management.core.state.Setting;
 import io.waystation.management.core.state.ValueFile;
-import io.waystation.spi.cluster.ClusterFeatures;
-import io.waystation.spi.cluster.FeatureLevel;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -26,8 +22,8 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 
 /**
- * Keeps the image in the files of the earlier releases below feature level 4, so that a node can be
- * downgraded, and converts them to the {@link ImageFile} afterwards. Not thread-safe.
+ * Converts the files of the releases before 1.0.0 to the {@link ImageFile}. A marker outlasts them,
+ * so that the next start completes an interrupted conversion. Not thread-safe.
  */
 public final class UpgradingStorage implements ImageStorage {
 
@@ -48,18 +44,12 @@ public final class UpgradingStorage implements ImageStorage {
 
     private final Path data;
     private final boolean isStandalone;
-    private final ClusterFeatures features;
     private final DamageAlarms alarms;
     private final ImageFile imageFile;
     private final KeyValueCopies copies;
 
-    /** The content of the intact ones among the {@link #FILES}. */
-    private final Map<String, Map<String, String>> contents = new HashMap<>();
-
-    private boolean hasOldFiles;
-
-    /** Whether the old files may disagree, because this process has not written them all. */
-    private boolean mayDisagree;
+    private final Path marker;
+    private boolean isConverting;
 
     /**
      * Creates the storage.
@@ -67,37 +57,38 @@ public final class UpgradingStorage implements ImageStorage {
      * @param database opens the node's database, which has the {@link #SCHEMA}
      */
     public UpgradingStorage(
-            Path data,
-            boolean isStandalone,
-            ClusterFeatures features,
-            Supplier<H2Database> database,
-            DamageAlarms alarms) {
+            Path data, boolean isStandalone, Supplier<H2Database> database, DamageAlarms alarms) {
         this.data = data;
         this.isStandalone = isStandalone;
-        this.features = features;
         this.alarms = alarms;
         imageFile = new ImageFile(data, isStandalone, alarms);
         copies = new KeyValueCopies(data, database, alarms);
-        hasOldFiles = copies.hasFile() || FILES.stream().map(data::resolve).anyMatch(Files::exists);
+        marker = data.resolve("metadata.converting");
+        isConverting = hasOldFiles() || Files.exists(marker);
     }
 
-    private boolean isFinalized() {
-        return features.isEnabled(FeatureLevel.V4);
+    private boolean hasOldFiles() {
+        return copies.hasFile() || FILES.stream().map(data::resolve).anyMatch(Files::exists);
     }
 
     @Override
     public Optional<MetadataImage> read() throws IOException {
         Optional<MetadataImage> image = imageFile.read();
-        return image.isPresent() || (isFinalized() && !hasOldFiles) ? image : readOldFiles();
+        if (image.isPresent() && !isConverting) {
+            return image;
+        }
+        // The rows are newer than an image only if they could not be read when it was written.
+        long revision = image.map(each -> each.documents().revision()).orElse(-1L);
+        return readOldFiles().filter(old -> old.documents().revision() > revision).or(() -> image);
     }
 
     private Optional<MetadataImage> readOldFiles() {
         KeyValues stored = copies.read();
-        hasOldFiles |= stored.revision() > 0;
-        if (!hasOldFiles) {
+        boolean isFound = stored.revision() > 0 || hasOldFiles();
+        isConverting |= isFound || copies.areRowsTheOnlyCopy();
+        if (!isFound) {
             return Optional.empty();
         }
-        mayDisagree = true;
         Map<String, String> values = new TreeMap<>(stored.values());
         Map<String, String> protocols = readFile(PROTOCOLS, Map.of(PROTOCOLS_KEY, "none"));
         boolean isUpgraded = protocols.equals(UPGRADED);
@@ -127,9 +118,7 @@ public final class UpgradingStorage implements ImageStorage {
 
     private Map<String, String> readFile(String name, Map<String, String> ifDamaged) {
         try {
-            Map<String, String> values = ValueFile.read(data.resolve(name));
-            contents.put(name, values);
-            return values;
+            return ValueFile.read(data.resolve(name));
         } catch (IOException e) {
             alarms.raise(data.resolve(name), "cannot be read (" + e.getMessage() + ")");
             return ifDamaged;
@@ -142,50 +131,26 @@ public final class UpgradingStorage implements ImageStorage {
 
     @Override
     public void write(MetadataImage image) throws IOException {
-        // A long document proves the level to a node that has not learned of it yet.
-        if (isFinalized() || !SharedLimits.areShort(image.documents().values())) {
-            imageFile.write(image);
-            deleteOldFiles();
-        } else {
-            writeOldFiles(image);
-            imageFile.delete();
+        if (isConverting && Files.notExists(marker)) {
+            DurableFiles.replace(marker, new byte[0]);
         }
-        mayDisagree = false;
-    }
-
-    private void writeOldFiles(MetadataImage image) throws IOException {
-        hasOldFiles = true;
-        mayDisagree = true;
-        Map<String, String> values = image.documents().values();
-        writeFile(ACCESS, BrokerEntries.select(values));
-        writeFile(NETWORKS, image.networks());
-        writeFile(PROTOCOLS, image.defaults().isEmpty() ? protocolsIn(values) : UPGRADED);
-        if (image.documents().revision() > 0) {
-            copies.write(image.documents());
-        }
-    }
-
-    private void writeFile(String name, Map<String, String> values) {
-        if (!values.equals(contents.get(name))) {
-            contents.remove(name);
-            ValueFile.write(data.resolve(name), values);
-            contents.put(name, values);
-        }
-    }
-
-    private void deleteOldFiles() throws IOException {
-        if (hasOldFiles) {
-            contents.clear();
+        imageFile.write(image);
+        if (canFinish()) {
             for (String name : FILES) {
                 DurableFiles.delete(data.resolve(name));
             }
             copies.delete();
-            hasOldFiles = false;
+            DurableFiles.delete(marker);
+            isConverting = false;
         }
+    }
+
+    private boolean canFinish() {
+        return isConverting && !copies.areRowsTheOnlyCopy();
     }
 
     @Override
     public boolean needsRewrite() {
-        return mayDisagree || (isFinalized() && (hasOldFiles || imageFile.needsRewrite()));
+        return canFinish() || imageFile.needsRewrite();
     }
 }

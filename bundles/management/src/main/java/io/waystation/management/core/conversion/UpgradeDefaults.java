@@ -1,4 +1,4 @@
-package io.waystation.management.core.compat;
+package io.waystation.management.core.conversion;
 
 import io.waystation.controller.KeyValues;
 import io.waystation.controller.admin.MetadataSource.Subscription;
@@ -6,7 +6,6 @@ import io.waystation.management.ManagementException;
 import io.waystation.management.core.state.KeyValueCache;
 import io.waystation.management.core.state.Setting;
 import io.waystation.spi.cluster.ClusterFeatures;
-import io.waystation.spi.cluster.FeatureLevel;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -47,15 +46,9 @@ public final class UpgradeDefaults implements AutoCloseable {
                         source.subscribe(snapshot -> submit(source, snapshot.keyValues())));
     }
 
-    /** A new installation goes from level 1, while it forms, straight to the latest level. */
-    private boolean isUpgraded() {
-        return !features.isEnabled(FeatureLevel.V3)
-                && (features.isEnabled(FeatureLevel.V2) || features.isUpgradedFromFirstRelease());
-    }
-
     private boolean areMissing(KeyValues shared) {
         return !shared.values().containsKey(Setting.PROTOCOLS.key())
-                && (isUpgraded() || !store.image().defaults().isEmpty());
+                && (HomeOrigin.predatesProtocols(features) || !store.image().defaults().isEmpty());
     }
 
     private void update() {

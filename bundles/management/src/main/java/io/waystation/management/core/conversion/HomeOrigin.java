@@ -1,0 +1,23 @@
+package io.waystation.management.core.conversion;
+
+import io.waystation.spi.cluster.ClusterFeatures;
+
+/** Tells which defaults an installation keeps because it is older than they are. Stateless. */
+public final class HomeOrigin {
+    private HomeOrigin() {}
+
+    /** Returns whether the installation has had no protocol plugins, and so no ports for them. */
+    static boolean predatesProtocols(ClusterFeatures features) {
+        return isBelow(features, 3);
+    }
+
+    /** Returns whether the installation has had no topic policies. */
+    public static boolean predatesPolicies(ClusterFeatures features) {
+        return isBelow(features, 4) || features.isUpgradedFromFirstRelease();
+    }
+
+    private static boolean isBelow(ClusterFeatures features, int level) {
+        return features.level().number() < level
+                && (features.clusterId().isPresent() || features.isUpgradedFromFirstRelease());
+    }
+}
