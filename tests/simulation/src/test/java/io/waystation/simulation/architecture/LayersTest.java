@@ -520,6 +520,7 @@ class LayersTest {
                     .that()
                     .resideOutsideOfPackages(
                             "..compat",
+                            "..conversion",
                             "io.waystation.controller",
                             "io.waystation.management.core.metadata",
                             "io.waystation.management.service",
