@@ -32,12 +32,20 @@ final class ProcessInputsTest {
     private static final Pattern VARIABLE =
             Pattern.compile("System(?:\\.|::)getenv(?:\\(\\)\\s*\\.get\\w*)?(?:\\(\\s*([^,)]*))?");
 
+    /** A search for these is much faster than the patterns. */
+    private static final List<String> METHODS =
+            List.of("getPropert", "getBoolean", "getInteger", "getLong", "getenv");
+
     /** Reaches {@code src/main} of a module within a module. */
     private static final int MODULE_DEPTH = 4;
 
     private static final String PROPERTIES =
             """
+            in Build
+            in DriverProperties
             in Main
+            in NodeReleases
+            in Releases
             java.home
             java.io.tmpdir
             java.specification.version
@@ -49,14 +57,25 @@ final class ProcessInputsTest {
             user.home
             user.name
             waystation.current
+            waystation.ignoredProperties
             waystation.install
             waystation.installation
+            waystation.startedMs
             waystation.terminal
             """;
 
     private static final String VARIABLES =
             """
+            CACHE_DIRECTORY
             PATH
+            WAYSTATION_CONSOLE_URL_FILE
+            WAYSTATION_INSTALLATION
+            in EnvironmentSetup
+            in Main
+            in RootCommand
+            in RotationJob
+            in SetupCommand
+            in TransportComponent
             """;
 
     @Test
@@ -73,9 +92,11 @@ final class ProcessInputsTest {
         Set<String> names = new TreeSet<>();
         for (Path file : productSources()) {
             String source = Files.readString(file);
+if (METHODS.stream().anyMatch(source::contains)) {
             read.matcher(source)
                     .results()
                     .forEach(call -> names.add(nameOf(call.group(1), file, source)));
+}
         }
         return names;
     }

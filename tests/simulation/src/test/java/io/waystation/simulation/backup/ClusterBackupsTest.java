@@ -70,6 +70,7 @@ final class ClusterBackupsTest {
                 "all replicas in sync",
                 () -> master().isPresent() && group().path("inSync").size() == 3);
         admin = nodes.createAdministrator("n3");
+        admin.post("/settings", Map.of("BACKUP_ENCRYPTION", "optional"));
         send(12, 100_000);
     }
 

@@ -182,6 +182,14 @@ final class Deployment implements AutoCloseable {
         cluster.awaitInSync(TIMEOUT);
     }
 
+    /** Stops all nodes, and starts them together with the given release. */
+    void installEverywhereAtOnce(Release next) {
+        cluster.stop();
+        release = next;
+        reopen();
+        start();
+    }
+
     /**
      * Reopens the {@link LocalCluster}, which reads the program path and the nodes' client keys
      * only when it is opened.

@@ -62,7 +62,7 @@ record Fixture(Released release, String name) {
      */
     private static final Pattern STORED =
             Pattern.compile(
-                    "expected.json|ca.pem|backup/.*|cluster-backups/.*|[nab][0-9]/plugins/.*"
+                    "expected.json|added.json|ca.pem|backup/.*|cluster-backups/.*|[nab][0-9]/plugins/.*"
                         + "|[nab][0-9]/etc/(?!waystation.properties$|jvm.options|logback.xml).*"
                         + "|[nab][0-9]/data/(?!container/|emergency-reserve|node.state|.*/spare-).*");
 
@@ -118,10 +118,14 @@ record Fixture(Released release, String name) {
     }
 
     void pack(Deployment nodes, Expected expected) throws IOException {
+        pack(nodes, expected, archive());
+    }
+
+    static void pack(Deployment nodes, Expected expected, Path archive) throws IOException {
         Path directory = nodes.directory();
         TestCluster.JSON.writeValue(directory.resolve(EXPECTED).toFile(), expected);
         try (Stream<Path> files = Files.walk(directory);
-                ZipOutputStream zip = new ZipOutputStream(Files.newOutputStream(archive()))) {
+                ZipOutputStream zip = new ZipOutputStream(Files.newOutputStream(archive))) {
             for (Path file : files.filter(Files::isRegularFile).sorted().toList()) {
                 String entry = directory.relativize(file).toString();
                 if (STORED.matcher(entry).matches()
@@ -134,7 +138,11 @@ record Fixture(Released release, String name) {
     }
 
     Expected unpack(Path directory) throws IOException {
-        try (ZipInputStream zip = new ZipInputStream(Files.newInputStream(archive()))) {
+        return unpack(archive(), directory);
+    }
+
+    private static Expected unpack(Path archive, Path directory) throws IOException {
+        try (ZipInputStream zip = new ZipInputStream(Files.newInputStream(archive))) {
             for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
                 Path file = directory.resolve(entry.getName());
                 Files.createDirectories(file.getParent());
@@ -157,7 +165,12 @@ record Fixture(Released release, String name) {
      * fixture's content.
      */
     void openAndVerify(Deployment nodes) throws Exception {
-        Expected expected = unpack(nodes.directory());
+        openAndVerify(nodes, archive());
+    }
+
+    /** Does the same with another archive that has this fixture's content. */
+    void openAndVerify(Deployment nodes, Path archive) throws Exception {
+        Expected expected = unpack(archive, nodes.directory());
         assumeValid(nodes.directory().resolve(AUTHORITY));
         startAndVerify(nodes, expected);
     }

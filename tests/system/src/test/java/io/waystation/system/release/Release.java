@@ -48,6 +48,11 @@ record Release(Path tree) {
         return jar;
     }
 
+    /** Returns the directory of a commit's manual. */
+    static synchronized Path manual(String commit) throws IOException, InterruptedException {
+        return source(commit).resolve("docs");
+    }
+
     private static Path source(String commit) throws IOException, InterruptedException {
         Path source = Locations.root().resolve("tests/system/target/release-" + commit);
         Path extracted = source.resolve("extracted");
@@ -109,6 +114,11 @@ record Release(Path tree) {
                         .redirectOutput(ProcessBuilder.Redirect.DISCARD)
                         .start()
                         .waitFor();
+    }
+
+    /** Starts a node, and does not wait for it. */
+    Process startNode(Path home, Path output) throws IOException {
+        return command(home, "run").redirectErrorStream(true).redirectOutput(output.toFile()).start();
     }
 
     private ProcessBuilder command(Path home, String... arguments) {

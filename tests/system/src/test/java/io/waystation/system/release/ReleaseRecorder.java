@@ -52,6 +52,22 @@ final class ReleaseRecorder {
     }
 
     @Test
+    void manual() throws Exception {
+        Path docs = Release.manual(RELEASE.commit());
+        Files.write(ManualExamples.COMMANDS, ManualExamples.commands(docs, RELEASE.installed()));
+        Files.write(ManualExamples.SETTINGS, ManualExamples.settings(docs, RELEASE.installed()));
+    }
+
+    @Test
+    void unfinalized(@TempDir Path directory) throws Exception {
+        for (UnfinalizedHome home : UnfinalizedHome.ALL) {
+            if (home.ranBy() == RELEASE) {
+                home.record(Files.createTempDirectory(directory, "home"));
+            }
+        }
+    }
+
+    @Test
     void standalone(@TempDir Path directory) throws Exception {
         record(new Fixture(RELEASE, "single"), directory);
     }
