@@ -3,6 +3,7 @@ package io.waystation.nameserver;
 import io.waystation.internal.access.AccessRules;
 import io.waystation.internal.access.ClientAccess;
 import io.waystation.internal.access.ClientRights;
+import io.waystation.internal.access.OpenAccess;
 import io.waystation.internal.certificate.ClientCertificates;
 import io.waystation.internal.tls.NodeTls;
 import io.waystation.wire.Credentials;
@@ -21,7 +22,7 @@ import java.util.Set;
  * because some clients never sign them.
  */
 record PortSecurity(NodeTls tls, ClientAccess access) {
-    static final PortSecurity NONE = new PortSecurity(NodeTls.disabled(), () -> AccessRules.NONE);
+    static final PortSecurity NONE = new PortSecurity(NodeTls.disabled(), new OpenAccess());
 
     private static final Set<Integer> ROUTE_LOOKUPS =
             Set.of(RequestCode.GET_ROUTEINFO_BY_TOPIC, RequestCode.GET_BROKER_CLUSTER_INFO);

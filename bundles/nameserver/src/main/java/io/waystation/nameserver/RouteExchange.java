@@ -155,16 +155,6 @@ final class RouteExchange implements RouteRegistry, AutoCloseable {
     }
 
     @Override
-    public void publish(BrokerRoute route) {
-        publish(route, "");
-    }
-
-    @Override
-    public void publish(BrokerRoute route, String externalAddress) {
-        publish(route, externalAddress, PublishedAddress.NONE);
-    }
-
-    @Override
     public PublishedAddress publishedAddress(GroupName group) {
         return table.publishedAddress(group);
     }

@@ -66,16 +66,6 @@ final class RouteTable implements RouteRegistry {
     }
 
     @Override
-    public void publish(BrokerRoute route) {
-        publish(route, "");
-    }
-
-    @Override
-    public void publish(BrokerRoute route, String externalAddress) {
-        publish(route, externalAddress, PublishedAddress.NONE);
-    }
-
-    @Override
     public PublishedAddress publishedAddress(GroupName group) {
         return group(group).publishedAddress();
     }

@@ -27,8 +27,8 @@ class ExternalRoutesTest {
     private final RouteTable table = new RouteTable(() -> 0);
 
     ExternalRoutesTest() {
-        table.publish(route(NODE_1, 0), "host:1");
-        table.publish(route(NODE_2, 1), "host:2");
+        table.publish(route(NODE_1, 0), "host:1", PublishedAddress.NONE);
+        table.publish(route(NODE_2, 1), "host:2", PublishedAddress.NONE);
         table.publishTopics(A, term(1), List.of(topic("T", 1)));
     }
 
@@ -47,13 +47,13 @@ class ExternalRoutesTest {
 
     @Test
     void aMissingOrRepeatedAddressRaisesAnAlarm() {
-        table.publish(route(NODE_2, 1), "");
+        table.publish(route(NODE_2, 1), "", PublishedAddress.NONE);
         assertEquals("node-2:10911", addresses(Listener.EXTERNAL).get(1L));
         assertEquals(
                 "broker-a@node-2:10911 has no external address",
                 ExternalRoutes.alarm(table).orElseThrow().message());
 
-        table.publish(route(NODE_2, 1), "host:1");
+        table.publish(route(NODE_2, 1), "host:1", PublishedAddress.NONE);
         assertEquals(
                 "broker-a@node-1:10911 and broker-a@node-2:10911 share the external address host:1",
                 ExternalRoutes.alarm(table).orElseThrow().message());

@@ -3,6 +3,7 @@ package io.waystation.raft;
 import io.waystation.internal.transport.ChannelListener;
 import io.waystation.internal.transport.NodeChannel;
 import io.waystation.internal.transport.NodeTransport;
+import io.waystation.internal.transport.StandaloneTransport;
 import io.waystation.spi.NodeId;
 
 import org.jspecify.annotations.Nullable;
@@ -80,22 +81,18 @@ public final class MemoryNetwork implements AutoCloseable {
         nodes.values().forEach(node -> node.io.shutdownNow());
     }
 
-    private final class Node implements NodeTransport {
+    private final class Node extends StandaloneTransport {
         private final NodeId id;
         private final ExecutorService io;
         private final AtomicReference<Runnable> beforeSend = new AtomicReference<>(() -> {});
         private final Map<String, Endpoint> ends = new ConcurrentHashMap<>();
 
         Node(NodeId id) {
+            super(id);
             this.id = id;
             this.io =
                     Executors.newSingleThreadExecutor(
                             task -> Thread.ofPlatform().daemon().name("io-" + id).unstarted(task));
-        }
-
-        @Override
-        public NodeId self() {
-            return id;
         }
 
         @Override

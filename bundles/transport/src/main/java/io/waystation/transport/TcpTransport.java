@@ -16,11 +16,10 @@ import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.handler.codec.LengthFieldBasedFrameDecoder;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import io.waystation.internal.transport.BareTransport;
 import io.waystation.internal.transport.ChannelListener;
 import io.waystation.internal.transport.ClusterSecret;
 import io.waystation.internal.transport.NodeChannel;
-import io.waystation.internal.transport.NodeTransport;
-import io.waystation.internal.transport.PeerDirectory;
 import io.waystation.spi.Check;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.WaystationException;
@@ -53,8 +52,7 @@ import java.util.stream.Collectors;
  * Thread-safe.
  */
 @SuppressWarnings("FutureReturnValueIgnored")
-public final class TcpTransport
-        implements NodeTransport, PeerDirectory, ChannelSuspension, AutoCloseable {
+public final class TcpTransport extends BareTransport implements ChannelSuspension, AutoCloseable {
     /**
      * The time without any received data after which a connection is closed. It grows with {@link
      * #failureDetectionMs()}, because a closed connection counts as a failure of the peer.
@@ -451,7 +449,6 @@ public final class TcpTransport
         return end;
     }
 
-    @Override
     public void forget(Set<NodeId> removed) {
         for (NodeId node : removed) {
             if (nodes.forget(node)) {
@@ -465,7 +462,6 @@ public final class TcpTransport
         return failureDetectionMs;
     }
 
-    @Override
     public void setFailureDetectionMs(int timeMs) {
         failureDetectionMs = timeMs;
     }

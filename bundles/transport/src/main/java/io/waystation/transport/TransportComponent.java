@@ -10,6 +10,7 @@ import io.waystation.internal.transport.ClusterSecret;
 import io.waystation.internal.transport.NodeChannel;
 import io.waystation.internal.transport.NodeTransport;
 import io.waystation.internal.transport.PeerDirectory;
+import io.waystation.internal.transport.StandaloneTransport;
 import io.waystation.launcherapi.NodeControl;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.WaystationException;

@@ -112,7 +112,7 @@ final class Failover {
             // A restarted primary normally waits for a status report from the other site before it
             // accepts writes. Skip that wait, because the site lease already guarantees that at
             // most one site accepts writes.
-            context.group().authority().observe(own.epoch().number(), "", "");
+            context.group().authority().observe(own.epoch().number(), "", "", "");
         }
         if (own.role() == SiteRole.STALE) {
             seeding.preempt(() -> takeOver(context.status()));

@@ -50,7 +50,7 @@ final class StartupWait {
                 && (others.stream().anyMatch(replica -> serves(replica, own))
                         || isNewGroupOfRunningSite(own))) {
             // Epoch 0 ends the wait, and says nothing about the other site.
-            context.group().authority().observe(0, "", "");
+            context.group().authority().observe(0, "", "", "");
         }
     }
 

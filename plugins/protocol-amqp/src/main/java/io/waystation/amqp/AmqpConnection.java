@@ -4,11 +4,10 @@ import io.waystation.internal.queue.DestinationName;
 import io.waystation.spi.protocol.ClientConnection;
 import io.waystation.spi.protocol.ConnectionListener;
 import io.waystation.spi.protocol.ProtocolException;
+import io.waystation.spi.protocol.ProtocolException.Reason;
 import io.waystation.spi.protocol.RequestSignature;
 import io.waystation.spi.protocol.queue.QueueAddress.Kind;
 import io.waystation.spi.protocol.queue.QueueConnection;
-import io.waystation.spi.protocol.queue.QueueException;
-import io.waystation.spi.protocol.queue.QueueException.Reason;
 import io.waystation.spi.protocol.queue.QueueListener;
 import io.waystation.spi.protocol.queue.QueueLogin;
 
@@ -116,7 +115,7 @@ final class AmqpConnection implements ConnectionListener, QueueListener, Sasl.Lo
 
     private Endpoints opened() {
         if (endpoints == null) {
-            throw new QueueException(Reason.ILLEGAL_STATE, "The connection is not open");
+            throw new ProtocolException(Reason.ILLEGAL_STATE, "The connection is not open");
         }
         return endpoints;
     }

@@ -1,7 +1,7 @@
 package io.waystation.amqp;
 
-import io.waystation.spi.protocol.queue.QueueException;
-import io.waystation.spi.protocol.queue.QueueException.Reason;
+import io.waystation.spi.protocol.ProtocolException;
+import io.waystation.spi.protocol.ProtocolException.Reason;
 
 import org.apache.qpid.protonj2.engine.Endpoint;
 import org.apache.qpid.protonj2.engine.Link;
@@ -56,7 +56,7 @@ final class Endpoints {
 
     private <L extends Link<L>> void attach(L link, Supplier<LinkHandler> newHandler) {
         if (linksOf(link.getSession()).containsKey(link)) {
-            throw new QueueException(
+            throw new ProtocolException(
                     Reason.ILLEGAL_STATE, "The session already has a link of that name");
         }
         admit(link);
@@ -105,7 +105,7 @@ final class Endpoints {
     private void abandon(Session session) {
         if (sessions.containsKey(session)) {
             client.transactions.failAll(
-                    new QueueException(Reason.ILLEGAL_STATE, "A session has failed"));
+                    new ProtocolException(Reason.ILLEGAL_STATE, "A session has failed"));
             endEach(linksOf(session).values());
         }
     }
@@ -127,7 +127,7 @@ final class Endpoints {
         bytes += cost;
         endpoint.setLinkedResource(cost);
         if (bytes > BYTES_MAX) {
-            throw new QueueException(
+            throw new ProtocolException(
                     Reason.LIMIT_EXCEEDED, "The connection has too many sessions and links");
         }
     }

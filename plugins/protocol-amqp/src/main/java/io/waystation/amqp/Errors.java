@@ -1,7 +1,7 @@
 package io.waystation.amqp;
 
-import io.waystation.spi.protocol.queue.QueueException;
-import io.waystation.spi.protocol.queue.QueueException.Reason;
+import io.waystation.spi.protocol.ProtocolException;
+import io.waystation.spi.protocol.ProtocolException.Reason;
 
 import org.apache.qpid.protonj2.types.Symbol;
 import org.apache.qpid.protonj2.types.transactions.TransactionErrors;
@@ -19,21 +19,21 @@ final class Errors {
 
     private Errors() {}
 
-    static QueueException refusalOf(Throwable thrown) {
+    static ProtocolException refusalOf(Throwable thrown) {
         Throwable cause = thrown instanceof CompletionException ? thrown.getCause() : thrown;
-        if (cause instanceof QueueException refusal) {
+        if (cause instanceof ProtocolException refusal) {
             return refusal;
         }
         LOG.error("A request of an AMQP client failed", thrown);
-        return new QueueException(Reason.INTERNAL, "Internal error: see the node's log");
+        return new ProtocolException(Reason.INTERNAL, "Internal error: see the node's log");
     }
 
     static ErrorCondition of(Throwable thrown) {
-        QueueException refusal = refusalOf(thrown);
+        ProtocolException refusal = refusalOf(thrown);
         Symbol condition =
                 switch (refusal.reason()) {
                     case FORBIDDEN -> AmqpError.UNAUTHORIZED_ACCESS;
-                    case INVALID, SELECTOR_INVALID, CLIENT_ID_INVALID -> AmqpError.INVALID_FIELD;
+                    case INVALID, FILTER_INVALID, CLIENT_ID_INVALID -> AmqpError.INVALID_FIELD;
                     case UNSUPPORTED -> AmqpError.NOT_IMPLEMENTED;
                     case DESTINATION_INVALID -> AmqpError.NOT_FOUND;
                     case ILLEGAL_STATE -> AmqpError.ILLEGAL_STATE;
@@ -49,7 +49,7 @@ final class Errors {
         return new ErrorCondition(condition, refusal.getMessage(), info);
     }
 
-    static QueueException unsupported(String feature) {
-        return new QueueException(Reason.UNSUPPORTED, feature + " is not supported");
+    static ProtocolException unsupported(String feature) {
+        return new ProtocolException(Reason.UNSUPPORTED, feature + " is not supported");
     }
 }

@@ -4,8 +4,8 @@ import io.netty.buffer.ByteBuf;
 import io.waystation.amqp.codec.Value;
 import io.waystation.spi.protocol.ClientConnection;
 import io.waystation.spi.protocol.FrameReader;
-import io.waystation.spi.protocol.queue.QueueException;
-import io.waystation.spi.protocol.queue.QueueException.Reason;
+import io.waystation.spi.protocol.ProtocolException;
+import io.waystation.spi.protocol.ProtocolException.Reason;
 
 import org.apache.qpid.protonj2.types.transport.ConnectionError;
 import org.apache.qpid.protonj2.types.transport.ErrorCondition;
@@ -71,7 +71,7 @@ final class Frames {
     private void split(ByteBuf buffered) {
         try {
             while (!isStopped && (complete == null ? handleNext(buffered) : handle(complete))) {}
-        } catch (QueueException e) {
+        } catch (ProtocolException e) {
             listener.onFailure(new ErrorCondition(ConnectionError.FRAMING_ERROR, e.getMessage()));
         }
         if (isStopped) {
@@ -108,7 +108,7 @@ final class Frames {
         if (!hasHeader || length == AMQP) {
             return HEADER_BYTES;
         } else if (length < HEADER_BYTES || length > BYTES_MAX) {
-            throw new QueueException(
+            throw new ProtocolException(
                     Reason.INVALID,
                     "A frame of "
                             + Integer.toUnsignedString(length)
@@ -129,13 +129,13 @@ final class Frames {
         if (ByteBuffer.wrap(frame).getInt() != AMQP) {
             int offset = 4 * Byte.toUnsignedInt(frame[4]);
             if (offset < HEADER_BYTES || offset > frame.length) {
-                throw new QueueException(Reason.INVALID, "The data offset is outside its frame");
+                throw new ProtocolException(Reason.INVALID, "The data offset is outside its frame");
             } else if (offset < frame.length) {
                 performative = Value.at(frame, offset, frame.length);
             }
         }
         if (performative.length() > PERFORMATIVE_BYTES_MAX) {
-            throw new QueueException(
+            throw new ProtocolException(
                     Reason.INVALID, "A performative exceeds " + PERFORMATIVE_BYTES_MAX + " bytes");
         }
         listener.onFrame(frame, performative);

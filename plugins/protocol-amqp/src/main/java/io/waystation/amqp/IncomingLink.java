@@ -2,9 +2,9 @@ package io.waystation.amqp;
 
 import io.waystation.amqp.message.MessageDecoder;
 import io.waystation.internal.queue.DestinationName;
+import io.waystation.spi.protocol.ProtocolException;
+import io.waystation.spi.protocol.ProtocolException.Reason;
 import io.waystation.spi.protocol.queue.QueueAddress;
-import io.waystation.spi.protocol.queue.QueueException;
-import io.waystation.spi.protocol.queue.QueueException.Reason;
 import io.waystation.spi.protocol.queue.QueueMessage;
 
 import org.apache.qpid.protonj2.buffer.ProtonBuffer;
@@ -57,7 +57,7 @@ final class IncomingLink implements LinkHandler {
     private final List<byte[]> parts = new ArrayList<>();
 
     private int partBytes;
-    private @Nullable QueueException partFailure;
+    private @Nullable ProtocolException partFailure;
     private @Nullable DestinationName target;
     private @Nullable QueueAddress dynamicNode;
     private boolean hasEnded;
@@ -167,7 +167,7 @@ final class IncomingLink implements LinkHandler {
 
     private void refuseParts(String reason) {
         dropParts();
-        partFailure = new QueueException(Reason.LIMIT_EXCEEDED, reason);
+        partFailure = new ProtocolException(Reason.LIMIT_EXCEEDED, reason);
     }
 
     private void addPartBytes(int delta) {
@@ -177,7 +177,7 @@ final class IncomingLink implements LinkHandler {
     }
 
     private byte[] takeMessage() {
-        QueueException failure = partFailure;
+        ProtocolException failure = partFailure;
         byte[] message = parts.size() == 1 ? parts.getFirst() : join(parts);
         dropParts();
         if (failure != null) {
@@ -216,7 +216,7 @@ final class IncomingLink implements LinkHandler {
                             ? client.transactions.execute(this, MessageDecoder.valueOf(message))
                             : store(delivery, message, transaction)
                                     .thenApply(_ -> Accepted.getInstance());
-        } catch (QueueException e) {
+        } catch (ProtocolException e) {
             client.transactions.fail(transaction, e);
             if (transaction == null && !isCoordinator && isUnheard(delivery)) {
                 client.queues.reportDropped(e);
@@ -247,7 +247,7 @@ final class IncomingLink implements LinkHandler {
                                         || System.nanoTime() - arrivedNs < REFUSAL_DELAY_NS)
                 .whenComplete((_, thrown) -> {
                     if (thrown != null
-                            && thrown.getCause() instanceof QueueException refusal
+                            && thrown.getCause() instanceof ProtocolException refusal
                             && isUnheard.getAsBoolean()) {
                         client.queues.reportDropped(refusal);
                     }

@@ -2,11 +2,11 @@ package io.waystation.amqp;
 
 import io.netty.buffer.ByteBuf;
 import io.waystation.amqp.message.MessageEncoder;
+import io.waystation.spi.protocol.ProtocolException;
+import io.waystation.spi.protocol.ProtocolException.Reason;
 import io.waystation.spi.protocol.queue.QueueAddress;
 import io.waystation.spi.protocol.queue.QueueConsumer;
 import io.waystation.spi.protocol.queue.QueueDelivery;
-import io.waystation.spi.protocol.queue.QueueException;
-import io.waystation.spi.protocol.queue.QueueException.Reason;
 
 import org.apache.qpid.protonj2.buffer.ProtonBuffer;
 import org.apache.qpid.protonj2.buffer.ProtonBufferUtils;
@@ -83,7 +83,7 @@ final class Outbox {
             Waiting next = encode(delivery);
             waiting.add(next);
             client.connection.addResponseBytes(next.length);
-        } catch (QueueException e) {
+        } catch (ProtocolException e) {
             events.onReturned(delivery, Settlement.rejection(String.valueOf(e.getMessage())));
         }
         update();
@@ -129,7 +129,7 @@ final class Outbox {
         UnsignedLong limit = link.getRemoteMaxMessageSize();
         int length = encoded.writerIndex();
         if (limit != null && limit.longValue() > 0 && length > limit.longValue()) {
-            throw new QueueException(
+            throw new ProtocolException(
                     Reason.LIMIT_EXCEEDED,
                     "The message exceeds its consumer's limit of " + limit + " bytes");
         }

@@ -1,11 +1,11 @@
 package io.waystation.amqp;
 
+import io.waystation.spi.protocol.ProtocolException;
+import io.waystation.spi.protocol.ProtocolException.Reason;
 import io.waystation.spi.protocol.queue.ConsumerRequest.Option;
 import io.waystation.spi.protocol.queue.QueueConnection.Outcome;
 import io.waystation.spi.protocol.queue.QueueConsumer;
 import io.waystation.spi.protocol.queue.QueueDelivery;
-import io.waystation.spi.protocol.queue.QueueException;
-import io.waystation.spi.protocol.queue.QueueException.Reason;
 
 import org.apache.qpid.protonj2.engine.OutgoingDelivery;
 import org.apache.qpid.protonj2.engine.Sender;
@@ -102,7 +102,7 @@ final class OutgoingLink implements LinkHandler, QueueConsumer.Listener, Outbox.
     }
 
     @Override
-    public void onRefused(QueueException cause) {
+    public void onRefused(ProtocolException cause) {
         client.transport.guard(() -> fail(Errors.of(cause)));
     }
 
@@ -144,7 +144,7 @@ final class OutgoingLink implements LinkHandler, QueueConsumer.Listener, Outbox.
             if (hasEnded && state instanceof TransactionalState within) {
                 client.transactions.fail(
                         within.getTxnId(),
-                        new QueueException(
+                        new ProtocolException(
                                 Reason.ILLEGAL_STATE,
                                 "A message was settled after its link had ended and returned it"));
             }

@@ -1,12 +1,12 @@
 package io.waystation.amqp;
 
 import io.waystation.internal.queue.DestinationName;
+import io.waystation.spi.protocol.ProtocolException;
+import io.waystation.spi.protocol.ProtocolException.Reason;
 import io.waystation.spi.protocol.queue.ConsumerRequest;
 import io.waystation.spi.protocol.queue.ConsumerRequest.Option;
 import io.waystation.spi.protocol.queue.QueueAddress;
 import io.waystation.spi.protocol.queue.QueueAddress.Kind;
-import io.waystation.spi.protocol.queue.QueueException;
-import io.waystation.spi.protocol.queue.QueueException.Reason;
 
 import org.apache.qpid.protonj2.engine.Sender;
 import org.apache.qpid.protonj2.types.DescribedType;
@@ -57,7 +57,7 @@ final class Sources {
                                     DestinationName.parse(created),
                                     source.setAddress(DestinationName.format(created))));
         } else if (source.getAddress() == null) {
-            throw new QueueException(Reason.DESTINATION_INVALID, "The source has no address");
+            throw new ProtocolException(Reason.DESTINATION_INVALID, "The source has no address");
         }
         Resolved resolved =
                 describe(

@@ -1,10 +1,10 @@
 package io.waystation.amqp;
 
 import io.waystation.amqp.codec.Value;
+import io.waystation.spi.protocol.ProtocolException;
+import io.waystation.spi.protocol.ProtocolException.Reason;
 import io.waystation.spi.protocol.queue.QueueAddress;
 import io.waystation.spi.protocol.queue.QueueConnection.Outcome;
-import io.waystation.spi.protocol.queue.QueueException;
-import io.waystation.spi.protocol.queue.QueueException.Reason;
 import io.waystation.spi.protocol.queue.QueueMessage;
 import io.waystation.spi.protocol.queue.QueueTransaction;
 
@@ -89,7 +89,7 @@ final class Transactions {
                 yield work.end(!fields[1].isTrue()).thenApply(_ -> Accepted.getInstance());
             }
             default ->
-                    throw new QueueException(
+                    throw new ProtocolException(
                             Reason.INVALID, "The coordinator accepts only declare and discharge");
         };
     }
@@ -97,20 +97,20 @@ final class Transactions {
     Work get(@Nullable Binary id) {
         Work work = open.get(id);
         if (work == null) {
-            throw new QueueException(Reason.BRANCH_UNKNOWN, "The transaction does not exist");
+            throw new ProtocolException(Reason.BRANCH_UNKNOWN, "The transaction does not exist");
         }
         return work;
     }
 
     /** Makes the commit of a transaction fail, if there is one with that id. */
-    void fail(@Nullable Binary id, QueueException cause) {
+    void fail(@Nullable Binary id, ProtocolException cause) {
         Work work = open.get(id);
         if (work != null) {
             work.transaction.fail(cause);
         }
     }
 
-    void failAll(QueueException cause) {
+    void failAll(ProtocolException cause) {
         open.values().forEach(work -> work.transaction.fail(cause));
     }
 
@@ -128,7 +128,7 @@ final class Transactions {
         if (!globalId.isNull()) {
             throw Errors.unsupported("XA over AMQP");
         } else if (open.size() == OPEN_MAX) {
-            throw new QueueException(
+            throw new ProtocolException(
                     Reason.LIMIT_EXCEEDED,
                     "The connection already has " + OPEN_MAX + " transactions");
         }

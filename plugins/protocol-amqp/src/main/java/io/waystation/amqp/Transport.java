@@ -9,7 +9,7 @@ import io.waystation.amqp.codec.Descriptor;
 import io.waystation.amqp.codec.Value;
 import io.waystation.amqp.codec.ValueWriter;
 import io.waystation.spi.protocol.ClientConnection;
-import io.waystation.spi.protocol.queue.QueueException;
+import io.waystation.spi.protocol.ProtocolException;
 
 import org.apache.qpid.protonj2.buffer.ProtonBuffer;
 import org.apache.qpid.protonj2.buffer.impl.ProtonByteArrayBuffer;
@@ -145,7 +145,7 @@ final class Transport implements Frames.Listener {
         }
         try {
             action.run();
-        } catch (QueueException e) {
+        } catch (ProtocolException e) {
             onFailure(Errors.of(e));
         } catch (RuntimeException e) {
             LOG.debug("An AMQP frame could not be handled", e);

@@ -16,10 +16,10 @@ import io.waystation.amqp.message.MessageEncoder;
 import io.waystation.internal.queue.DestinationName;
 import io.waystation.spi.protocol.ClientConnection;
 import io.waystation.spi.protocol.FrameReader;
+import io.waystation.spi.protocol.ProtocolException;
 import io.waystation.spi.protocol.queue.QueueAddress;
 import io.waystation.spi.protocol.queue.QueueBody;
 import io.waystation.spi.protocol.queue.QueueDelivery;
-import io.waystation.spi.protocol.queue.QueueException;
 import io.waystation.spi.protocol.queue.QueueMessage;
 
 import org.apache.qpid.protonj2.buffer.ProtonBuffer;
@@ -162,7 +162,7 @@ class MutatedFramesTest {
         QueueMessage message;
         try {
             message = MessageDecoder.decode(bytes, DestinationName.parse(QUEUE), 0).getFirst();
-        } catch (QueueException e) {
+        } catch (ProtocolException e) {
             return false;
         }
         ByteBuf encoded = MessageEncoder.encode(new QueueDelivery(1, 1, message), QUEUE, 0);

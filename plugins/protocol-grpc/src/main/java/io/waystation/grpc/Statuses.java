@@ -51,6 +51,7 @@ final class Statuses {
             case RATE_LIMITED, BUSY -> Code.TOO_MANY_REQUESTS;
             case UNAVAILABLE -> Code.HA_NOT_AVAILABLE;
             case IN_DOUBT -> Code.PROXY_TIMEOUT;
+            default -> Code.INTERNAL_SERVER_ERROR;
         };
     }
 

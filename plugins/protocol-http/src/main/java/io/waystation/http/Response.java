@@ -96,6 +96,7 @@ record Response(HttpResponseStatus status, byte[] json, Runnable onLost) {
             case RATE_LIMITED -> HttpResponseStatus.TOO_MANY_REQUESTS;
             case BUSY, UNAVAILABLE -> HttpResponseStatus.SERVICE_UNAVAILABLE;
             case IN_DOUBT -> HttpResponseStatus.GATEWAY_TIMEOUT;
+            default -> HttpResponseStatus.INTERNAL_SERVER_ERROR;
         };
     }
 

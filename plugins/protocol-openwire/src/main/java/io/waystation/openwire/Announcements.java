@@ -1,8 +1,8 @@
 package io.waystation.openwire;
 
 import io.waystation.openwire.message.Addresses;
+import io.waystation.spi.protocol.ProtocolException;
 import io.waystation.spi.protocol.queue.QueueAddress;
-import io.waystation.spi.protocol.queue.QueueException;
 import io.waystation.spi.protocol.queue.QueueMessage;
 
 import org.apache.activemq.advisory.AdvisorySupport;
@@ -73,7 +73,7 @@ final class Announcements {
         DestinationInfo change = new DestinationInfo();
         try {
             change.setDestination(Addresses.toOpenWire(address));
-        } catch (QueueException unnameable) {
+        } catch (ProtocolException unnameable) {
             // The client could not send to it either.
             return;
         }

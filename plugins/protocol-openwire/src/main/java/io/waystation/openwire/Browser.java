@@ -2,9 +2,9 @@ package io.waystation.openwire;
 
 import io.waystation.openwire.message.Addresses;
 import io.waystation.openwire.message.Messages;
+import io.waystation.spi.protocol.ProtocolException;
 import io.waystation.spi.protocol.queue.QueueAddress;
 import io.waystation.spi.protocol.queue.QueueDelivery;
-import io.waystation.spi.protocol.queue.QueueException;
 
 import org.apache.activemq.command.ConsumerInfo;
 import org.apache.activemq.command.MessageAck;
@@ -34,8 +34,8 @@ final class Browser implements Reader {
         this.info = info;
         queue = Addresses.of(info.getDestination());
         if (info.getDestination().isComposite() || info.getDestination().isPattern()) {
-            throw new QueueException(
-                    QueueException.Reason.DESTINATION_INVALID, "A browser needs a single queue");
+            throw new ProtocolException(
+                    ProtocolException.Reason.DESTINATION_INVALID, "A browser needs a single queue");
         }
         credit = Math.max(1, info.getPrefetchSize());
         opened = readPage();
@@ -97,7 +97,7 @@ final class Browser implements Reader {
                 QueueDelivery browsed = page.remove();
                 client.dispatch(info, Messages.encode(browsed, queue), browsed);
             }
-        } catch (QueueException e) {
+        } catch (ProtocolException e) {
             fail(e);
             return;
         }
@@ -115,11 +115,11 @@ final class Browser implements Reader {
         }
     }
 
-    private void fail(QueueException cause) {
+    private void fail(ProtocolException cause) {
         client.outgoing()
                 .report(
                         Errors.forJms(
-                                new QueueException(
+                                new ProtocolException(
                                         cause.reason(),
                                         "Browsing "
                                                 + queue.name()

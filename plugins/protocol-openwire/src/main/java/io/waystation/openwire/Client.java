@@ -1,8 +1,8 @@
 package io.waystation.openwire;
 
+import io.waystation.spi.protocol.ProtocolException;
 import io.waystation.spi.protocol.queue.QueueConnection;
 import io.waystation.spi.protocol.queue.QueueDelivery;
-import io.waystation.spi.protocol.queue.QueueException;
 
 import org.apache.activemq.command.ConsumerInfo;
 import org.apache.activemq.command.Message;
@@ -23,8 +23,8 @@ record Client(
     /** Throws if there are already as many objects of a kind as a connection may have. */
     static void checkRoom(Map<?, ?> objects, int max, String kind) {
         if (objects.size() >= max) {
-            throw new QueueException(
-                    QueueException.Reason.LIMIT_EXCEEDED,
+            throw new ProtocolException(
+                    ProtocolException.Reason.LIMIT_EXCEEDED,
                     "A connection may have " + max + " " + kind);
         }
     }

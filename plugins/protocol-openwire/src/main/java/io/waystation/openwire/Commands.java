@@ -1,9 +1,9 @@
 package io.waystation.openwire;
 
 import io.waystation.openwire.message.Addresses;
+import io.waystation.spi.protocol.ProtocolException;
+import io.waystation.spi.protocol.ProtocolException.Reason;
 import io.waystation.spi.protocol.queue.QueueAddress;
-import io.waystation.spi.protocol.queue.QueueException;
-import io.waystation.spi.protocol.queue.QueueException.Reason;
 import io.waystation.spi.protocol.queue.QueueSender;
 
 import org.apache.activemq.command.ActiveMQDestination;
@@ -64,7 +64,7 @@ final class Commands {
         CompletionStage<?> outcome;
         try {
             outcome = schedule(command, bytes);
-        } catch (QueueException e) {
+        } catch (ProtocolException e) {
             outcome = CompletableFuture.failedStage(e);
         }
         int id = command.getCommandId();
@@ -158,7 +158,7 @@ final class Commands {
             // A reconnecting client sends the placeholders of its own open requests as responses.
             case SessionInfo _, ConnectionControl _, Response _ -> Client.DONE;
             default ->
-                    throw new QueueException(
+                    throw new ProtocolException(
                             Reason.ILLEGAL_STATE,
                             "The command "
                                     + command.getClass().getSimpleName()
@@ -192,7 +192,7 @@ final class Commands {
     private CompletionStage<Void> acknowledge(MessageAck ack, @Nullable Work work) {
         Reader reader = readers.get(ack.getConsumerId());
         if (reader == null && work != null) {
-            throw new QueueException(
+            throw new ProtocolException(
                     Reason.ILLEGAL_STATE,
                     "The consumer of an acknowledged message is closed; the message will be"
                             + " redelivered");
@@ -211,7 +211,7 @@ final class Commands {
     private CompletionStage<Void> addReader(ConsumerInfo info) {
         ConsumerId id = info.getConsumerId();
         if (id == null) {
-            throw new QueueException(Reason.INVALID, "The consumer id is missing");
+            throw new ProtocolException(Reason.INVALID, "The consumer id is missing");
         }
         // A client repeats the request that was open when it reconnected.
         Reader reader = readers.get(id);
@@ -236,7 +236,7 @@ final class Commands {
             return client.queues().deleteTemporary(address);
         }
         if (info.getDestination().isComposite() || info.getDestination().isPattern()) {
-            throw new QueueException(
+            throw new ProtocolException(
                     Reason.DESTINATION_INVALID, "destroyDestination needs a single destination");
         }
         return client.queues().destroy(address);
@@ -260,7 +260,7 @@ final class Commands {
             case ConnectionId _ ->
                     client.queues().finishSends().thenCompose(_ -> disconnect(lastSeenId));
             case null, default ->
-                    throw new QueueException(
+                    throw new ProtocolException(
                             Reason.INVALID, "The id of the removed object is missing");
         };
     }

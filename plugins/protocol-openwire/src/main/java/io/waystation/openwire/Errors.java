@@ -1,6 +1,6 @@
 package io.waystation.openwire;
 
-import io.waystation.spi.protocol.queue.QueueException;
+import io.waystation.spi.protocol.ProtocolException;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,24 +28,24 @@ final class Errors {
 
     private Errors() {}
 
-    static QueueException refusalOf(Throwable thrown) {
+    static ProtocolException refusalOf(Throwable thrown) {
         Throwable cause = thrown instanceof CompletionException ? thrown.getCause() : thrown;
-        if (cause instanceof QueueException refusal) {
+        if (cause instanceof ProtocolException refusal) {
             return refusal;
         }
         LOG.error("A command of an OpenWire client failed", thrown);
-        return new QueueException(
-                QueueException.Reason.INTERNAL, "Internal error: see the node's log");
+        return new ProtocolException(
+                ProtocolException.Reason.INTERNAL, "Internal error: see the node's log");
     }
 
     @SuppressWarnings("UnnecessarilyFullyQualified") // The class of java.lang has the same name.
-    static Exception forJms(QueueException refusal) {
+    static Exception forJms(ProtocolException refusal) {
         String message = textOf(refusal);
         return switch (refusal.reason()) {
             case FORBIDDEN -> new JMSSecurityException(message);
             case CLIENT_ID_INVALID -> new InvalidClientIDException(message);
             case DESTINATION_INVALID -> new InvalidDestinationException(message);
-            case SELECTOR_INVALID -> new InvalidSelectorException(message);
+            case FILTER_INVALID -> new InvalidSelectorException(message);
             case ILLEGAL_STATE -> new javax.jms.IllegalStateException(message);
             case FULL, LIMIT_EXCEEDED -> new ResourceAllocationException(message);
             case ROLLED_BACK -> new TransactionRolledBackException(message);
@@ -57,7 +57,7 @@ final class Errors {
      * Only an exception's class and text are transmitted, so the client parses the code from the
      * text.
      */
-    static Exception forXa(QueueException refusal) {
+    static Exception forXa(ProtocolException refusal) {
         int code =
                 switch (refusal.reason()) {
                     case ROLLED_BACK -> XAException.XA_RBROLLBACK;
@@ -71,7 +71,7 @@ final class Errors {
         return new XAException(textOf(refusal) + ", xaErrorCode:" + code);
     }
 
-    private static String textOf(QueueException refusal) {
+    private static String textOf(ProtocolException refusal) {
         String text = String.valueOf(refusal.getMessage());
         return text.length() <= CHARS_MAX ? text : text.substring(0, CHARS_MAX) + "…";
     }

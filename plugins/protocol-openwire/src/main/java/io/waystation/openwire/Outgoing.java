@@ -4,7 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
 import io.waystation.openwire.codec.Codec;
-import io.waystation.spi.protocol.queue.QueueException;
+import io.waystation.spi.protocol.ProtocolException;
 
 import org.apache.activemq.command.Command;
 import org.apache.activemq.command.ConnectionError;
@@ -37,7 +37,7 @@ final class Outgoing {
         frameBytesMax = Math.min(frameBytesMax, bytes);
     }
 
-    /** Writes a command, or throws a {@link QueueException} if it cannot be encoded. */
+    /** Writes a command, or throws a {@link ProtocolException} if it cannot be encoded. */
     void write(Command command) {
         ByteSequence content =
                 command instanceof MessageDispatch dispatch && dispatch.getMessage() != null
@@ -51,8 +51,8 @@ final class Outgoing {
             }
         } catch (IOException e) {
             frame.release();
-            throw new QueueException(
-                    QueueException.Reason.INVALID,
+            throw new ProtocolException(
+                    ProtocolException.Reason.INVALID,
                     "OpenWire cannot express the message: " + e.getMessage());
         }
         channel.write(frame);

@@ -3,14 +3,14 @@ package io.waystation.openwire;
 import io.waystation.internal.queue.DestinationName;
 import io.waystation.openwire.message.Addresses;
 import io.waystation.openwire.message.Messages;
+import io.waystation.spi.protocol.ProtocolException;
+import io.waystation.spi.protocol.ProtocolException.Reason;
 import io.waystation.spi.protocol.queue.ConsumerRequest;
 import io.waystation.spi.protocol.queue.ConsumerRequest.Option;
 import io.waystation.spi.protocol.queue.QueueAddress;
 import io.waystation.spi.protocol.queue.QueueConnection.Outcome;
 import io.waystation.spi.protocol.queue.QueueConsumer;
 import io.waystation.spi.protocol.queue.QueueDelivery;
-import io.waystation.spi.protocol.queue.QueueException;
-import io.waystation.spi.protocol.queue.QueueException.Reason;
 
 import org.apache.activemq.command.ConsumerControl;
 import org.apache.activemq.command.ConsumerInfo;
@@ -115,7 +115,7 @@ final class Subscriber implements Reader, QueueConsumer.Listener {
             client.dispatch(info, message, delivery);
             dispatched.add(message.getMessageId(), delivery.message().priority());
             endPull();
-        } catch (QueueException e) {
+        } catch (ProtocolException e) {
             client.reportFailureOf(
                     client.queues()
                             .settle(
@@ -139,7 +139,7 @@ final class Subscriber implements Reader, QueueConsumer.Listener {
     }
 
     @Override
-    public void onRefused(QueueException cause) {
+    public void onRefused(ProtocolException cause) {
         client.outgoing().report(Errors.forJms(cause));
         ConsumerControl control = new ConsumerControl();
         control.setConsumerId(info.getConsumerId());
@@ -210,7 +210,7 @@ final class Subscriber implements Reader, QueueConsumer.Listener {
         if (work != null && (ack.isStandardAck() || ack.isIndividualAck())) {
             // A client that reorders its prefetch acknowledges each message of a transaction alone.
             if (range.isEmpty() || range.size() > ack.getMessageCount()) {
-                throw new QueueException(
+                throw new ProtocolException(
                         Reason.ILLEGAL_STATE,
                         "An acknowledgement does not match the dispatched messages; they will be"
                                 + " redelivered");

@@ -1,9 +1,9 @@
 package io.waystation.openwire;
 
+import io.waystation.spi.protocol.ProtocolException;
+import io.waystation.spi.protocol.ProtocolException.Reason;
 import io.waystation.spi.protocol.queue.QueueBranches;
 import io.waystation.spi.protocol.queue.QueueConnection;
-import io.waystation.spi.protocol.queue.QueueException;
-import io.waystation.spi.protocol.queue.QueueException.Reason;
 
 import org.apache.activemq.command.DataArrayResponse;
 import org.apache.activemq.command.DataStructure;
@@ -47,7 +47,7 @@ final class Transactions {
         }
         Work work = open.get(id);
         if (work == null) {
-            throw new QueueException(
+            throw new ProtocolException(
                     Reason.ILLEGAL_STATE, "Transaction " + id + " has not been started");
         }
         return work;
@@ -65,7 +65,7 @@ final class Transactions {
                                             .map(Transactions::xidOf)
                                             .toArray(DataStructure[]::new)));
         } else if (id == null) {
-            throw new QueueException(Reason.INVALID, "The transaction id is missing");
+            throw new ProtocolException(Reason.INVALID, "The transaction id is missing");
         } else if (info.getType() == TransactionInfo.PREPARE) {
             return end(id).thenCompose(
                             _ -> afterwards(id, false, queues.branches().prepare(branchOf(id))))
@@ -80,7 +80,7 @@ final class Transactions {
                     case TransactionInfo.ROLLBACK -> rollBack(id);
                     case TransactionInfo.FORGET -> queues.branches().forget(branchOf(id));
                     default ->
-                            throw new QueueException(
+                            throw new ProtocolException(
                                     Reason.INVALID,
                                     "The transaction command " + info.getType() + " is unknown");
                 };
@@ -152,7 +152,7 @@ final class Transactions {
         return queues.branches()
                 .rollBack(branchOf(id))
                 .exceptionally(thrown -> {
-                    QueueException refusal = Errors.refusalOf(thrown);
+                    ProtocolException refusal = Errors.refusalOf(thrown);
                     if (isOwn && refusal.reason() == Reason.BRANCH_UNKNOWN) {
                         return null;
                     }
@@ -171,11 +171,11 @@ final class Transactions {
                 }
                 return null;
             }
-            QueueException refusal = Errors.refusalOf(thrown);
+            ProtocolException refusal = Errors.refusalOf(thrown);
             if (refusal.reason() != Reason.ROLLED_BACK) {
                 throw refusal;
             }
-            QueueException cause =
+            ProtocolException cause =
                     ended.getOrDefault(id, List.of()).stream()
                             .flatMap(part -> Stream.ofNullable(part.refusal()))
                             .findFirst()
@@ -199,7 +199,7 @@ final class Transactions {
             return new QueueBranches.Id(
                     xid.getFormatId(), xid.getGlobalTransactionId(), xid.getBranchQualifier());
         }
-        throw new QueueException(Reason.INVALID, "The command needs an XID");
+        throw new ProtocolException(Reason.INVALID, "The command needs an XID");
     }
 
     private static XATransactionId xidOf(QueueBranches.Id branch) {

@@ -1,7 +1,7 @@
 package io.waystation.openwire;
 
+import io.waystation.spi.protocol.ProtocolException;
 import io.waystation.spi.protocol.queue.QueueBranches;
-import io.waystation.spi.protocol.queue.QueueException;
 import io.waystation.spi.protocol.queue.QueueTransaction;
 
 import org.jspecify.annotations.Nullable;
@@ -15,7 +15,7 @@ final class Work {
     final QueueTransaction transaction;
     private final List<Acknowledged> acknowledged = new ArrayList<>();
     private CompletionStage<Void> added = Client.DONE;
-    private @Nullable QueueException refusal;
+    private @Nullable ProtocolException refusal;
     private boolean hasLeft;
 
     private record Acknowledged(Dispatched consumer, Dispatched.Entry entry) {}
@@ -52,8 +52,8 @@ final class Work {
                 finish().addTo(branch)
                         .thenRun(() -> hasLeft = true)
                         .exceptionally(thrown -> {
-                            QueueException cause = Errors.refusalOf(thrown);
-                            if (cause.reason() != QueueException.Reason.ROLLED_BACK) {
+                            ProtocolException cause = Errors.refusalOf(thrown);
+                            if (cause.reason() != ProtocolException.Reason.ROLLED_BACK) {
                                 throw cause;
                             }
                             refusal = cause;
@@ -68,7 +68,7 @@ final class Work {
     }
 
     /** Returns why the branch was rolled back instead of taking the work, or null. */
-    @Nullable QueueException refusal() {
+    @Nullable ProtocolException refusal() {
         return refusal;
     }
 

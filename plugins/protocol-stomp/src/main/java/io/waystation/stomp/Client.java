@@ -1,10 +1,10 @@
 package io.waystation.stomp;
 
 import io.waystation.spi.protocol.FrameReader;
+import io.waystation.spi.protocol.ProtocolException;
+import io.waystation.spi.protocol.ProtocolException.Reason;
 import io.waystation.spi.protocol.queue.QueueConnection;
 import io.waystation.spi.protocol.queue.QueueConnection.Outcome;
-import io.waystation.spi.protocol.queue.QueueException;
-import io.waystation.spi.protocol.queue.QueueException.Reason;
 
 import java.util.Map;
 import java.util.Set;
@@ -38,7 +38,7 @@ record Client(
 
     static void checkRoom(Map<?, ?> entries, int max, String what) {
         if (entries.size() >= max) {
-            throw new QueueException(
+            throw new ProtocolException(
                     Reason.LIMIT_EXCEEDED, "The connection already has " + max + " " + what);
         }
     }
@@ -46,7 +46,7 @@ record Client(
     /** Returns a name that the connection may keep. */
     static String checkName(String header, String name) {
         if (name.length() > 1_024) {
-            throw new QueueException(
+            throw new ProtocolException(
                     Reason.LIMIT_EXCEEDED, "The header " + header + " exceeds 1,024 characters");
         }
         return name;

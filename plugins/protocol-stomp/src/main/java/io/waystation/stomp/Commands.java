@@ -1,8 +1,8 @@
 package io.waystation.stomp;
 
+import io.waystation.spi.protocol.ProtocolException;
 import io.waystation.spi.protocol.queue.QueueAddress;
 import io.waystation.spi.protocol.queue.QueueConnection.Outcome;
-import io.waystation.spi.protocol.queue.QueueException;
 import io.waystation.spi.protocol.queue.QueueMessage;
 import io.waystation.spi.protocol.queue.QueueSender;
 
@@ -47,7 +47,7 @@ final class Commands {
         }
         try {
             return schedule(frame).whenComplete((_, thrown) -> reportDropped(thrown));
-        } catch (QueueException e) {
+        } catch (ProtocolException e) {
             reportDropped(e);
             throw e;
         }
@@ -55,7 +55,7 @@ final class Commands {
 
     private void reportDropped(@Nullable Throwable thrown) {
         Throwable cause = thrown instanceof CompletionException ? thrown.getCause() : thrown;
-        if (cause instanceof QueueException refusal) {
+        if (cause instanceof ProtocolException refusal) {
             client.queues().reportDropped(refusal);
         }
     }

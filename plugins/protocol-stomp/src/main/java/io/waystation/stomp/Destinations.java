@@ -1,11 +1,11 @@
 package io.waystation.stomp;
 
 import io.waystation.internal.queue.DestinationName;
+import io.waystation.spi.protocol.ProtocolException;
+import io.waystation.spi.protocol.ProtocolException.Reason;
 import io.waystation.spi.protocol.queue.QueueAddress;
 import io.waystation.spi.protocol.queue.QueueAddress.Kind;
 import io.waystation.spi.protocol.queue.QueueConnection;
-import io.waystation.spi.protocol.queue.QueueException;
-import io.waystation.spi.protocol.queue.QueueException.Reason;
 
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -77,7 +77,7 @@ final class Destinations {
         if (known != null) {
             return known;
         } else if (ownByName.size() == TEMPORARIES_MAX || name.length() > NAME_CHARS_MAX) {
-            throw new QueueException(
+            throw new ProtocolException(
                     Reason.DESTINATION_INVALID,
                     "A connection may have "
                             + TEMPORARIES_MAX

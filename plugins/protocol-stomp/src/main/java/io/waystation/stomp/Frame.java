@@ -3,8 +3,8 @@ package io.waystation.stomp;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.ByteBufUtil;
-import io.waystation.spi.protocol.queue.QueueException;
-import io.waystation.spi.protocol.queue.QueueException.Reason;
+import io.waystation.spi.protocol.ProtocolException;
+import io.waystation.spi.protocol.ProtocolException.Reason;
 
 import org.jspecify.annotations.Nullable;
 
@@ -25,12 +25,12 @@ final class Frame {
         this.command = command;
     }
 
-    static QueueException invalid(String message) {
-        return new QueueException(Reason.INVALID, message);
+    static ProtocolException invalid(String message) {
+        return new ProtocolException(Reason.INVALID, message);
     }
 
-    static QueueException unsupported(String feature) {
-        return new QueueException(Reason.UNSUPPORTED, feature + " is not supported");
+    static ProtocolException unsupported(String feature) {
+        return new ProtocolException(Reason.UNSUPPORTED, feature + " is not supported");
     }
 
     /** Adds a header, unless the value is null. If it is repeated, the first one counts. */
@@ -75,7 +75,7 @@ final class Frame {
         };
     }
 
-    /** Throws a {@link QueueException} if the version cannot express a header. */
+    /** Throws a {@link ProtocolException} if the version cannot express a header. */
     ByteBuf encode(Version version, ByteBufAllocator allocator) {
         StringBuilder head = new StringBuilder(command).append('\n');
         headers.forEach((name, value) ->

@@ -2,7 +2,7 @@ package io.waystation.stomp;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
-import io.waystation.spi.protocol.queue.QueueException;
+import io.waystation.spi.protocol.ProtocolException;
 import io.waystation.spi.protocol.queue.QueueMessage;
 
 import org.jspecify.annotations.Nullable;
@@ -52,8 +52,8 @@ final class FrameParser {
     }
 
     /**
-     * Returns the next frame, or null until it is complete. Throws a {@link QueueException} for bad
-     * input.
+     * Returns the next frame, or null until it is complete. Throws a {@link ProtocolException} for
+     * bad input.
      *
      * @param mayDecode whether there is memory for a frame of a size; if not, the frame waits
      */
@@ -155,7 +155,7 @@ final class FrameParser {
         return version == null ? BYTES_MAX_BEFORE_LOGIN : QueueMessage.BODY_BYTES_MAX;
     }
 
-    private static QueueException unknownCommand(String start) {
+    private static ProtocolException unknownCommand(String start) {
         if (start.startsWith("GET ")) {
             return Frame.unsupported("STOMP over WebSocket");
         }

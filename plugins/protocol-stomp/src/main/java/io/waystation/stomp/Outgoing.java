@@ -5,7 +5,7 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
-import io.waystation.spi.protocol.queue.QueueException;
+import io.waystation.spi.protocol.ProtocolException;
 
 import java.nio.channels.ClosedChannelException;
 import java.util.concurrent.CompletableFuture;
@@ -30,7 +30,7 @@ final class Outgoing {
         version = negotiated;
     }
 
-    /** Throws a {@link QueueException} if the frame cannot be encoded. */
+    /** Throws a {@link ProtocolException} if the frame cannot be encoded. */
     ChannelFuture write(Frame frame) {
         return write(
                 frame.encode(

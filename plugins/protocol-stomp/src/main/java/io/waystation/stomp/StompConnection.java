@@ -9,7 +9,6 @@ import io.waystation.spi.protocol.FrameReader;
 import io.waystation.spi.protocol.ProtocolException;
 import io.waystation.spi.protocol.RequestSignature;
 import io.waystation.spi.protocol.queue.QueueConnection;
-import io.waystation.spi.protocol.queue.QueueException;
 import io.waystation.spi.protocol.queue.QueueListener;
 import io.waystation.spi.protocol.queue.QueueLogin;
 
@@ -76,7 +75,7 @@ final class StompConnection implements ConnectionListener, QueueListener {
             }
             receipt = frame.find("receipt");
             execute(frame, receipt == null ? null : Client.checkName("receipt", receipt));
-        } catch (QueueException | ProtocolException e) {
+        } catch (ProtocolException e) {
             isEnding = true;
             receipts.add(receipt, CompletableFuture.failedStage(e), () -> {});
         }
@@ -180,7 +179,7 @@ final class StompConnection implements ConnectionListener, QueueListener {
                 thrown instanceof CompletionException && thrown.getCause() != null
                         ? thrown.getCause()
                         : thrown;
-        boolean isRefusal = cause instanceof QueueException || cause instanceof ProtocolException;
+        boolean isRefusal = cause instanceof ProtocolException;
         if (!isRefusal) {
             LOG.error("A frame of a STOMP client failed", cause);
         }

@@ -2,6 +2,8 @@ package io.waystation.stomp;
 
 import io.netty.channel.ChannelFuture;
 import io.waystation.internal.queue.DestinationName;
+import io.waystation.spi.protocol.ProtocolException;
+import io.waystation.spi.protocol.ProtocolException.Reason;
 import io.waystation.spi.protocol.queue.ConsumerRequest;
 import io.waystation.spi.protocol.queue.ConsumerRequest.Option;
 import io.waystation.spi.protocol.queue.QueueAddress;
@@ -9,8 +11,6 @@ import io.waystation.spi.protocol.queue.QueueAddress.Kind;
 import io.waystation.spi.protocol.queue.QueueConnection.Outcome;
 import io.waystation.spi.protocol.queue.QueueConsumer;
 import io.waystation.spi.protocol.queue.QueueDelivery;
-import io.waystation.spi.protocol.queue.QueueException;
-import io.waystation.spi.protocol.queue.QueueException.Reason;
 
 import org.jspecify.annotations.Nullable;
 
@@ -104,7 +104,7 @@ final class Subscription implements QueueConsumer.Listener {
     private static ConsumerRequest requestOf(Frame frame, QueueAddress address) {
         DestinationName.checkRetroactive(frame.flag("activemq.retroactive"), address);
         if (frame.flag("browser") || frame.find("transformation") != null) {
-            throw new QueueException(
+            throw new ProtocolException(
                     Reason.UNSUPPORTED, "The headers browser and transformation are not supported");
         }
         String name = durableNameOf(frame);
@@ -173,7 +173,7 @@ final class Subscription implements QueueConsumer.Listener {
                     messageIds.add(messageId);
                 }
             }
-        } catch (QueueException e) {
+        } catch (ProtocolException e) {
             client.reportFailureOf(
                     client.queues()
                             .settle(Outcome.REJECTED, String.valueOf(e.getMessage()), number));
@@ -189,7 +189,7 @@ final class Subscription implements QueueConsumer.Listener {
     }
 
     @Override
-    public void onRefused(QueueException cause) {
+    public void onRefused(ProtocolException cause) {
         client.onFailure().accept(cause);
     }
 

@@ -1,6 +1,6 @@
 package io.waystation.stomp;
 
-import io.waystation.spi.protocol.queue.QueueException;
+import io.waystation.spi.protocol.ProtocolException;
 
 import org.jspecify.annotations.Nullable;
 
@@ -55,7 +55,7 @@ enum Version {
         return plain.toString();
     }
 
-    /** Throws a {@link QueueException} for text that would end its header or frame. */
+    /** Throws a {@link ProtocolException} for text that would end its header or frame. */
     String escape(String plain, boolean isName) {
         if (plain.indexOf('\0') >= 0
                 || (this == V1_0 && (plain.contains("\n") || (isName && plain.contains(":"))))) {

@@ -7,7 +7,7 @@ import com.sun.management.ThreadMXBean;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
-import io.waystation.spi.protocol.queue.QueueException;
+import io.waystation.spi.protocol.ProtocolException;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -99,7 +99,7 @@ class FrameParserTest {
                     frames.add(frame.command + frame.headers + Arrays.toString(frame.body));
                 }
             }
-        } catch (QueueException e) {
+        } catch (ProtocolException e) {
             frames.add("refused");
         }
         return frames;

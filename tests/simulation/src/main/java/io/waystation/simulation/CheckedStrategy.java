@@ -3,6 +3,7 @@ package io.waystation.simulation;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.Term;
 import io.waystation.spi.WaystationException;
+import io.waystation.spi.alarm.ReplicaAlarms;
 import io.waystation.spi.log.LogBounds;
 import io.waystation.spi.log.LogFrame;
 import io.waystation.spi.log.LogMeta;
@@ -179,6 +180,11 @@ final class CheckedStrategy implements ReplicationStrategy {
         @Override
         public void onFailure(WaystationException cause) {
             listener.onFailure(cause);
+        }
+
+        @Override
+        public ReplicaAlarms alarms() {
+            return listener.alarms();
         }
     }
 }

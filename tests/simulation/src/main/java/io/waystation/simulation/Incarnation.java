@@ -14,6 +14,7 @@ import io.waystation.broker.group.pending.TransactionCheck;
 import io.waystation.broker.group.pop.PopExpired;
 import io.waystation.broker.group.pop.PopListener;
 import io.waystation.broker.group.retention.RetentionListener;
+import io.waystation.internal.mastership.NoController;
 import io.waystation.internal.store.GroupStore;
 import io.waystation.simulation.Violation.Rule;
 import io.waystation.simulation.env.SimulatedEnvironment;
@@ -159,7 +160,7 @@ final class Incarnation
      * Attaches a replication strategy to the engine, with no other replicas to communicate with.
      */
     void attach(ReplicationStrategy strategy) {
-        attach(strategy, ReplicaPorts.ALONE);
+        attach(strategy, NoController.PORTS);
     }
 
     void attach(ReplicationStrategy strategy, ReplicaPorts ports) {

@@ -4,9 +4,15 @@ import io.waystation.spi.NodeId;
 import io.waystation.spi.Term;
 import io.waystation.spi.mastership.GroupDecision;
 import io.waystation.spi.mastership.LogEnd;
+import io.waystation.spi.mastership.MasterFault;
 import io.waystation.spi.mastership.Mastership;
+import io.waystation.spi.mastership.NextEra;
+import io.waystation.spi.mastership.SelfElectedReplica;
 
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
@@ -52,5 +58,75 @@ class ProxyMastership implements Mastership {
     @Override
     public void leave() {
         real.leave();
+    }
+
+    @Override
+    public void takeOrders(SelfElectedReplica replica) {
+        real.takeOrders(replica);
+    }
+
+    @Override
+    public boolean handOver() {
+        return real.handOver();
+    }
+
+    @Override
+    public void handOverTo(NodeId successor) {
+        real.handOverTo(successor);
+    }
+
+    @Override
+    public void resign(List<NodeId> candidates, MasterFault fault) {
+        real.resign(candidates, fault);
+    }
+
+    @Override
+    public boolean isSlow(NodeId peer) {
+        return real.isSlow(peer);
+    }
+
+    @Override
+    public boolean isHandingOver() {
+        return real.isHandingOver();
+    }
+
+    @Override
+    public void watchWrites(BooleanSupplier areInFlight) {
+        real.watchWrites(areInFlight);
+    }
+
+    @Override
+    public void drainWrites(Runnable transfer) {
+        real.drainWrites(transfer);
+    }
+
+    @Override
+    public void changeStrategy(NextEra next) {
+        real.changeStrategy(next);
+    }
+
+    @Override
+    public void serves(Term term) {
+        real.serves(term);
+    }
+
+    @Override
+    public void succeeded(Term term) {
+        real.succeeded(term);
+    }
+
+    @Override
+    public void updateOwnOptions(Map<String, String> changed) {
+        real.updateOwnOptions(changed);
+    }
+
+    @Override
+    public void seeded(Term term) {
+        real.seeded(term);
+    }
+
+    @Override
+    public void cutOff(Term term, long messages) {
+        real.cutOff(term, messages);
     }
 }

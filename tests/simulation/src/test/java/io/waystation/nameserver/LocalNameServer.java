@@ -1,7 +1,7 @@
 package io.waystation.nameserver;
 
-import io.waystation.internal.access.AccessRules;
 import io.waystation.internal.access.ClientAccess;
+import io.waystation.internal.access.OpenAccess;
 import io.waystation.internal.route.ClientZones;
 import io.waystation.internal.route.RouteOverlay;
 import io.waystation.internal.route.RouteRegistry;
@@ -25,7 +25,7 @@ public final class LocalNameServer implements AutoCloseable {
 
     /** Starts a name server that uses a node's TLS mode and certificate. */
     public LocalNameServer(NodeTls tls) {
-        this(tls, () -> AccessRules.NONE);
+        this(tls, new OpenAccess());
     }
 
     /** Starts a name server that also applies a node's access rules and client certificates. */

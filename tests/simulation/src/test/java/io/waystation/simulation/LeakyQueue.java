@@ -70,4 +70,9 @@ final class LeakyQueue implements QueueIndex {
     public long offsetAt(long timeMs) {
         return real.offsetAt(timeMs);
     }
+
+    @Override
+    public boolean isMeasured() {
+        return true;
+    }
 }

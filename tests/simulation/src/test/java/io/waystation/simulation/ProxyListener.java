@@ -3,6 +3,7 @@ package io.waystation.simulation;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.Term;
 import io.waystation.spi.WaystationException;
+import io.waystation.spi.alarm.ReplicaAlarms;
 import io.waystation.spi.replication.ReplicaListener;
 
 import org.jspecify.annotations.Nullable;
@@ -60,5 +61,10 @@ class ProxyListener implements ReplicaListener {
     @Override
     public void onFailure(WaystationException cause) {
         real.onFailure(cause);
+    }
+
+    @Override
+    public ReplicaAlarms alarms() {
+        return real.alarms();
     }
 }

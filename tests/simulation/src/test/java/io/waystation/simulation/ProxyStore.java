@@ -2,13 +2,17 @@ package io.waystation.simulation;
 
 import io.waystation.internal.store.BackupOrigin;
 import io.waystation.internal.store.BackupProgress;
+import io.waystation.internal.store.BackupSink;
 import io.waystation.internal.store.BackupSummary;
 import io.waystation.internal.store.GroupStore;
 import io.waystation.internal.store.MessageFinder;
+import io.waystation.internal.store.PinLists;
 import io.waystation.internal.store.QueueIndex;
 import io.waystation.internal.store.ReclaimStatus;
 import io.waystation.internal.store.StateChanges;
 import io.waystation.internal.store.StateTable;
+import io.waystation.internal.store.StoreDamage;
+import io.waystation.internal.store.StoreScrub;
 import io.waystation.internal.store.StoreStatus;
 import io.waystation.spi.log.BatchRecord;
 import io.waystation.spi.log.MessageLog;
@@ -16,7 +20,10 @@ import io.waystation.spi.log.MessageLog;
 import org.jspecify.annotations.Nullable;
 
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
 
 /** A store that delegates every call. Subclasses override individual methods to inject bugs. */
 class ProxyStore implements GroupStore {
@@ -94,5 +101,51 @@ class ProxyStore implements GroupStore {
     @Override
     public void close() {
         real.close();
+    }
+
+    @Override
+    public void startReclaiming(List<byte[]> pinPrefixes, List<PinLists> pinLists) {
+        real.startReclaiming(pinPrefixes, pinLists);
+    }
+
+    @Override
+    public long visitReclaimed(long fromPosition, Predicate<BatchRecord> visitor) {
+        return real.visitReclaimed(fromPosition, visitor);
+    }
+
+    @Override
+    public boolean isSafeToReopen() {
+        return real.isSafeToReopen();
+    }
+
+    @Override
+    public void linkLog(Path directory) {
+        real.linkLog(directory);
+    }
+
+    @Override
+    public BackupSummary backup(
+            Path directory, Path base, BackupOrigin origin, BackupProgress progress) {
+        return real.backup(directory, base, origin, progress);
+    }
+
+    @Override
+    public BackupSink.Result backup(BackupSink sink, BackupOrigin origin, BackupProgress progress) {
+        return real.backup(sink, origin, progress);
+    }
+
+    @Override
+    public StoreScrub scrub() {
+        return real.scrub();
+    }
+
+    @Override
+    public Optional<StoreDamage> damage() {
+        return real.damage();
+    }
+
+    @Override
+    public void cancelVerification() {
+        real.cancelVerification();
     }
 }

@@ -19,13 +19,13 @@ import io.waystation.broker.replica.scrub.DamageAlarm;
 import io.waystation.broker.site.OpenReplica;
 import io.waystation.broker.stats.Traffic;
 import io.waystation.internal.access.ClientAccess;
+import io.waystation.internal.mastership.NoController;
 import io.waystation.internal.store.GroupStore;
 import io.waystation.spi.Term;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.env.NodeClock;
 import io.waystation.spi.env.NodeEnvironment;
 import io.waystation.spi.env.SerialExecutor;
-import io.waystation.spi.replication.ReplicaPorts;
 import io.waystation.spi.replication.ReplicationStrategy;
 import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.ResponseCode;
@@ -173,7 +173,7 @@ public final class Broker implements AutoCloseable {
                             engine.replica(),
                             engine.replication(),
                             executor,
-                            home == null ? strategy -> ReplicaPorts.ALONE : home::ports,
+                            home == null ? strategy -> NoController.PORTS : home::ports,
                             () ->
                                     options.members().size() == 1
                                             && node.environment().features().isRejoining());

@@ -105,6 +105,16 @@ final class HostedHealth implements DiskUser, NodeAlarmSource {
         return alarms;
     }
 
+    @Override
+    public Set<NodeId> quorum() {
+        return Set.of();
+    }
+
+    @Override
+    public boolean resignLeadership() {
+        return false;
+    }
+
     /** Describes the read-only copies that this node leads; empty if there are none. */
     String readOnlyCopies() {
         String names =

@@ -18,6 +18,7 @@ import io.waystation.broker.replica.StoreCopies;
 import io.waystation.broker.replica.verify.ReplicaVerifier;
 import io.waystation.broker.replica.verify.VerifiedReplica;
 import io.waystation.internal.mastership.MastershipProvider;
+import io.waystation.internal.mastership.NoController;
 import io.waystation.internal.store.GroupStore;
 import io.waystation.internal.transport.ChannelListener;
 import io.waystation.internal.transport.NodeChannel;
@@ -53,7 +54,7 @@ final class ReplicaResources implements AutoCloseable {
     private final ReplicaView replica;
     private final SiteGate site;
     private final GroupSettings settings;
-    private Mastership mastership = Mastership.NONE;
+    private Mastership mastership = NoController.INSTANCE;
     private @Nullable Term termBeforeSeeding;
 
     /** The term in which this replica last served as master; null once it has a successor. */

@@ -135,11 +135,6 @@ public final class NodeQuarantine implements GroupQuarantines, NodeAlarmSource, 
     }
 
     @Override
-    public boolean read(String id, Predicate<KeptMessage> messages) {
-        return read(id, 0, messages);
-    }
-
-    @Override
     public boolean read(String id, long from, Predicate<KeptMessage> messages) {
         return use(id, "read", entry -> entry.read(from, messages));
     }

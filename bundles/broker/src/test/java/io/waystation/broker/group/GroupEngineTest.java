@@ -15,6 +15,7 @@ import io.waystation.broker.group.format.TopicSettings;
 import io.waystation.broker.group.jms.JmsLog;
 import io.waystation.broker.group.metadata.ResetLog;
 import io.waystation.broker.memory.MemoryGroupStore;
+import io.waystation.internal.mastership.NoController;
 import io.waystation.spi.Term;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
@@ -23,7 +24,6 @@ import io.waystation.spi.log.FrameKind;
 import io.waystation.spi.log.LogFrame;
 import io.waystation.spi.replication.Replica;
 import io.waystation.spi.replication.ReplicaContext;
-import io.waystation.spi.replication.ReplicaPorts;
 import io.waystation.spi.replication.ReplicationStrategy;
 import io.waystation.wire.message.StoredMessage;
 
@@ -504,7 +504,7 @@ final class GroupEngineTest {
                                 throw new IllegalStateException("broken");
                             }
                         },
-                        ReplicaPorts.ALONE);
+                        NoController.PORTS);
         group.executor.run();
         assertEquals(1, group.events.size());
         assertTrue(group.events.getFirst().contains("broken"));

@@ -25,6 +25,7 @@ import io.waystation.broker.memory.MemoryGroupStore;
 import io.waystation.broker.memory.StepEnvironment;
 import io.waystation.broker.memory.StepExecutor;
 import io.waystation.broker.single.SingleReplicationStrategy;
+import io.waystation.internal.mastership.NoController;
 import io.waystation.internal.settings.data.TopicPolicy;
 import io.waystation.internal.store.QueueIndex;
 import io.waystation.spi.GroupName;
@@ -35,7 +36,6 @@ import io.waystation.spi.log.MessageLog;
 import io.waystation.spi.replication.Replica;
 import io.waystation.spi.replication.ReplicaContext;
 import io.waystation.spi.replication.ReplicaListener;
-import io.waystation.spi.replication.ReplicaPorts;
 import io.waystation.spi.replication.ReplicationStrategy;
 import io.waystation.wire.message.StoredMessage;
 
@@ -171,7 +171,7 @@ public final class GroupFixture
                                 return single.open(context);
                             }
                         },
-                        ReplicaPorts.ALONE);
+                        NoController.PORTS);
         executor.run();
         return this;
     }

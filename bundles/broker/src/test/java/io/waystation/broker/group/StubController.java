@@ -1,17 +1,15 @@
 package io.waystation.broker.group;
 
 import io.waystation.broker.single.SingleReplicationStrategy;
+import io.waystation.internal.mastership.NoController;
 import io.waystation.spi.GroupName;
-import io.waystation.spi.NodeId;
 import io.waystation.spi.Term;
 import io.waystation.spi.mastership.Era;
 import io.waystation.spi.mastership.GroupDecision;
 import io.waystation.spi.mastership.LogEnd;
-import io.waystation.spi.mastership.Mastership;
 import io.waystation.spi.mastership.Reach;
 import io.waystation.spi.replication.Replica;
 import io.waystation.spi.replication.ReplicaContext;
-import io.waystation.spi.replication.ReplicaPorts;
 import io.waystation.spi.replication.ReplicationStrategy;
 
 import java.util.Map;
@@ -19,7 +17,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /** Sends decisions to one group that has no slaves. */
-public final class StubController implements Mastership {
+public final class StubController extends NoController {
     private Consumer<GroupDecision> listener = decision -> {};
 
     /** Starts a group that follows the returned controller. */
@@ -27,7 +25,7 @@ public final class StubController implements Mastership {
         StubController controller = new StubController();
         group.engine
                 .replication()
-                .attach(new JoiningStrategy(), ReplicaPorts.ALONE.with(controller));
+                .attach(new JoiningStrategy(), NoController.PORTS.with(controller));
         group.executor.run();
         return controller;
     }
@@ -52,18 +50,8 @@ public final class StubController implements Mastership {
     }
 
     @Override
-    public void alterInSync(GroupDecision expected, Set<NodeId> inSync) {
-        // The group has no slaves.
-    }
-
-    @Override
     public long leaseUntilNs(Term term) {
         return Long.MAX_VALUE;
-    }
-
-    @Override
-    public void leave() {
-        // The stub has nothing to release.
     }
 
     /**

@@ -2,6 +2,7 @@ package io.waystation.broker.memory;
 
 import io.waystation.internal.store.BackupOrigin;
 import io.waystation.internal.store.BackupProgress;
+import io.waystation.internal.store.BackupSink;
 import io.waystation.internal.store.BackupSummary;
 import io.waystation.internal.store.GroupStore;
 import io.waystation.internal.store.MessageFinder;
@@ -11,6 +12,8 @@ import io.waystation.internal.store.QueueIndex;
 import io.waystation.internal.store.ReclaimStatus;
 import io.waystation.internal.store.StateChanges;
 import io.waystation.internal.store.StateTable;
+import io.waystation.internal.store.StoreDamage;
+import io.waystation.internal.store.StoreScrub;
 import io.waystation.internal.store.StoreStatus;
 import io.waystation.spi.Check;
 import io.waystation.spi.log.BatchRecord;
@@ -25,12 +28,14 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
+import java.util.function.Predicate;
 
 /**
  * An in-memory {@link GroupStore}. To simulate a restart, pass it to a new engine, either with its
@@ -295,6 +300,43 @@ public final class MemoryGroupStore implements GroupStore {
     public void close() {
         // There are no resources to release.
     }
+
+    @Override
+    public long visitReclaimed(long fromPosition, Predicate<BatchRecord> visitor) {
+        return 0;
+    }
+
+    @Override
+    public boolean isSafeToReopen() {
+        return true;
+    }
+
+    @Override
+    public void linkLog(Path directory) {}
+
+    @Override
+    public BackupSummary backup(
+            Path directory, Path base, BackupOrigin origin, BackupProgress progress) {
+        return backup(directory, origin, progress);
+    }
+
+    @Override
+    public BackupSink.Result backup(BackupSink sink, BackupOrigin origin, BackupProgress progress) {
+        throw new UnsupportedOperationException("a store in memory has no files to back up");
+    }
+
+    @Override
+    public StoreScrub scrub() {
+        return () -> StoreScrub.DONE;
+    }
+
+    @Override
+    public Optional<StoreDamage> damage() {
+        return Optional.empty();
+    }
+
+    @Override
+    public void cancelVerification() {}
 
     private final class Finder implements MessageFinder {
         @Override

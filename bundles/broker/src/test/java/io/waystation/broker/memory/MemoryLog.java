@@ -138,4 +138,9 @@ public final class MemoryLog implements MessageLog {
             }
         };
     }
+
+    @Override
+    public long appliedIndex() {
+        return 0;
+    }
 }

@@ -110,4 +110,9 @@ final class MemoryQueue implements QueueIndex {
         }
         return entries.size();
     }
+
+    @Override
+    public boolean isMeasured() {
+        return true;
+    }
 }

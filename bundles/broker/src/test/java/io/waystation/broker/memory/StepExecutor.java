@@ -92,4 +92,9 @@ public final class StepExecutor implements SerialExecutor {
         run();
         isClosed = true;
     }
+
+    @Override
+    public List<StackTraceElement> stackTrace() {
+        return List.of();
+    }
 }

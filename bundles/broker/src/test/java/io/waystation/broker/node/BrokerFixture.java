@@ -6,31 +6,31 @@ import io.waystation.broker.group.GroupEngine;
 import io.waystation.broker.group.config.GroupSetup;
 import io.waystation.broker.memory.MemoryGroupStore;
 import io.waystation.broker.memory.MemoryLog;
+import io.waystation.broker.memory.PlainStores;
 import io.waystation.broker.remoting.BrokerOptions;
 import io.waystation.broker.remoting.GroupTopology;
 import io.waystation.broker.single.SingleReplicationStrategy;
 import io.waystation.internal.access.AccessRules;
-import io.waystation.internal.access.ClientAccess;
 import io.waystation.internal.access.ClientChange;
+import io.waystation.internal.access.OpenAccess;
 import io.waystation.internal.access.RateLimit;
 import io.waystation.internal.env.ThreadEnvironment;
+import io.waystation.internal.mastership.NoController;
 import io.waystation.internal.route.BrokerRoute;
 import io.waystation.internal.route.ClientZones;
+import io.waystation.internal.route.PublishedAddress;
+import io.waystation.internal.route.RouteOverlay;
 import io.waystation.internal.route.RouteRegistry;
 import io.waystation.internal.route.TopicRoute;
 import io.waystation.internal.route.ZoneNetworks;
 import io.waystation.internal.store.GroupStore;
 import io.waystation.internal.store.GroupStoreProvider;
-import io.waystation.internal.transport.ChannelListener;
-import io.waystation.internal.transport.NodeChannel;
-import io.waystation.internal.transport.NodeTransport;
+import io.waystation.internal.transport.StandaloneTransport;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.Term;
 import io.waystation.spi.mastership.GroupDecision;
 import io.waystation.spi.mastership.LogEnd;
-import io.waystation.spi.mastership.Mastership;
-import io.waystation.spi.replication.ReplicaPorts;
 import io.waystation.spi.replication.ReplicationStrategy;
 import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.RequestCode;
@@ -130,7 +130,8 @@ public final class BrokerFixture implements AutoCloseable, AfterEachCallback {
         final Map<NodeId, BrokerRoute> brokers = new HashMap<>();
 
         @Override
-        public synchronized void publish(BrokerRoute route) {
+        public synchronized void publish(
+                BrokerRoute route, String externalAddress, PublishedAddress published) {
             brokers.put(route.node(), route);
         }
 
@@ -194,39 +195,36 @@ public final class BrokerFixture implements AutoCloseable, AfterEachCallback {
             return automatic;
         }
 
+        @Override
+        public PublishedAddress publishedAddress(GroupName group) {
+            return PublishedAddress.NONE;
+        }
+
+        @Override
+        public Map<GroupName, TopicRoute> lastKnownQueues(String topic) {
+            return queues(topic);
+        }
+
+        @Override
+        public void setIsolated(boolean isIsolated) {}
+
+        @Override
+        public boolean isIsolated() {
+            return false;
+        }
+
+        @Override
+        public RouteOverlay overlay() {
+            return RouteOverlay.NONE;
+        }
+
+        @Override
+        public boolean isOfferedToProducers(GroupName group) {
+            return true;
+        }
+
         synchronized boolean has(String topic) {
             return topics.containsKey(topic);
-        }
-    }
-
-    /** The transport of a single-node cluster, which has no peers. */
-    private static final class SingleNodeTransport implements NodeTransport {
-        @Override
-        public NodeId self() {
-            return new NodeId("node-1");
-        }
-
-        @Override
-        public Set<NodeId> nodes() {
-            return Set.of(self());
-        }
-
-        @Override
-        public NodeChannel open(String name, ChannelListener listener) {
-            return new NodeChannel() {
-                @Override
-                public boolean send(NodeId to, ByteBuffer message) {
-                    throw new IllegalStateException("A single node has no peers");
-                }
-
-                @Override
-                public boolean isConnected(NodeId node) {
-                    return false;
-                }
-
-                @Override
-                public void close() {}
-            };
         }
     }
 
@@ -244,7 +242,7 @@ public final class BrokerFixture implements AutoCloseable, AfterEachCallback {
     }
 
     /** A controller stub that makes no decisions, but lets a test keep a handover in progress. */
-    private final class NoController implements Mastership {
+    private final class HandOverStub extends NoController {
         @Override
         public void join(LogEnd end, Consumer<GroupDecision> decisions) {
             throw new IllegalStateException("a group of one has no elections");
@@ -256,18 +254,8 @@ public final class BrokerFixture implements AutoCloseable, AfterEachCallback {
         }
 
         @Override
-        public long leaseUntilNs(Term term) {
-            return Long.MIN_VALUE;
-        }
-
-        @Override
         public boolean isHandingOver() {
             return isHandingOver;
-        }
-
-        @Override
-        public void leave() {
-            // This stub never joins a controller session, so there is nothing to close.
         }
     }
 
@@ -308,7 +296,7 @@ public final class BrokerFixture implements AutoCloseable, AfterEachCallback {
             GroupSetup.Topics topics, GroupSetup.Pending pending, MemoryGroupStore store) {
         this.store = store;
         GroupStoreProvider stores =
-                new GroupStoreProvider() {
+                new PlainStores() {
                     @Override
                     public GroupStore open(GroupName group, Path folder) {
                         return store;
@@ -334,7 +322,7 @@ public final class BrokerFixture implements AutoCloseable, AfterEachCallback {
                                 stores,
                                 routes,
                                 new ClientZones("", () -> networks),
-                                new ClientAccess() {
+                                new OpenAccess() {
                                     @Override
                                     public AccessRules rules() {
                                         return rules;
@@ -355,8 +343,8 @@ public final class BrokerFixture implements AutoCloseable, AfterEachCallback {
                                         audited.add(change);
                                     }
                                 },
-                                new SingleNodeTransport(),
-                                (group, identity, logEnd, options) -> Mastership.NONE,
+                                new StandaloneTransport(new NodeId("node-1")),
+                                NoController.INSTANCE,
                                 new ThreadEnvironment((name, failure) -> failure.printStackTrace()),
                                 brokerThreads));
         attach();
@@ -377,7 +365,7 @@ public final class BrokerFixture implements AutoCloseable, AfterEachCallback {
         detach();
         await(() -> !routes.hasBroker());
         GroupEngine engine = broker.engine();
-        engine.replication().attach(strategy, ReplicaPorts.ALONE.with(new NoController()));
+        engine.replication().attach(strategy, NoController.PORTS.with(new HandOverStub()));
         await(() -> engine.replica().isMaster() && routes.hasBroker());
         isHandingOver = true;
     }

@@ -2,15 +2,14 @@ package io.waystation.broker.rate;
 
 import io.waystation.broker.memory.StepEnvironment;
 import io.waystation.broker.memory.StepExecutor;
-import io.waystation.internal.access.AccessRules;
-import io.waystation.internal.access.ClientAccess;
+import io.waystation.internal.access.OpenAccess;
 import io.waystation.internal.access.RateLimit;
 
 import java.util.List;
 import java.util.Objects;
 
 /** Send limits for all users, on a clock that the test advances. */
-public final class SteppedLimits implements ClientAccess {
+public final class SteppedLimits extends OpenAccess {
     private final StepEnvironment environment = new StepEnvironment();
     private final StepExecutor timers = environment.executor("timers", 1_000);
     private List<RateLimit> source = List.of();
@@ -35,11 +34,6 @@ public final class SteppedLimits implements ClientAccess {
             environment.advanceMs(1);
             timers.run();
         }
-    }
-
-    @Override
-    public AccessRules rules() {
-        return AccessRules.NONE;
     }
 
     @Override

@@ -1,7 +1,7 @@
 package io.waystation.controller.node;
 
 import io.waystation.internal.mastership.MastershipProvider;
-import io.waystation.spi.mastership.Mastership;
+import io.waystation.internal.mastership.NoController;
 
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.ServiceRegistration;
@@ -37,10 +37,10 @@ public final class MastershipComponent {
     public MastershipComponent(Settings settings, ComponentContext context) {
         this.context = context;
         if (settings.cluster_nodes().length == 0) {
-            MastershipProvider noOp = (group, identity, logEnd, options) -> Mastership.NONE;
+
             standaloneProvider =
                     context.getBundleContext()
-                            .registerService(MastershipProvider.class, noOp, null);
+                            .registerService(MastershipProvider.class, NoController.INSTANCE, null);
         } else {
             standaloneProvider = null;
             context.enableComponent(ControllerComponent.class.getName());

@@ -1,9 +1,12 @@
 package io.waystation.controller.node;
 
+import io.waystation.internal.health.DiskActivity;
 import io.waystation.internal.health.DiskUser;
+import io.waystation.internal.health.WatchedReplica;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.env.SerialExecutor;
 
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -35,5 +38,15 @@ record VoterDiskUser(Supplier<Optional<VoterHost>> voter) implements DiskUser {
     @Override
     public boolean resignLeadership() {
         return voter.get().map(VoterHost::resign).orElse(false);
+    }
+
+    @Override
+    public List<DiskActivity> activities() {
+        return List.of();
+    }
+
+    @Override
+    public List<WatchedReplica> replicas() {
+        return List.of();
     }
 }

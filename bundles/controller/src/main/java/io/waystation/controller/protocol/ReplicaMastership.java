@@ -355,6 +355,12 @@ final class ReplicaMastership implements Mastership {
                 });
     }
 
+    @Override
+    public boolean isSlow(NodeId peer) {
+        // The controller does not compare disks. The broker answers this before it reaches here.
+        return false;
+    }
+
     private void applyOptions(Map<String, String> document) {
         documentOptions = document;
         options = new TreeMap<>(ownOptions);

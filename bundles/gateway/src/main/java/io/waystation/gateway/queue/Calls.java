@@ -5,7 +5,7 @@ import io.waystation.gateway.memory.Outflow;
 import io.waystation.gateway.session.Caller;
 import io.waystation.spi.cluster.ClusterFeatures;
 import io.waystation.spi.cluster.FeatureLevel;
-import io.waystation.spi.protocol.queue.QueueException;
+import io.waystation.spi.protocol.ProtocolException;
 import io.waystation.wire.WireException;
 import io.waystation.wire.jms.JmsField;
 import io.waystation.wire.jms.JmsFields;
@@ -135,7 +135,7 @@ final class Calls {
                     if (thrown == null) {
                         result.complete(value);
                     } else {
-                        QueueException refusal = Refusals.of(thrown);
+                        ProtocolException refusal = Refusals.of(thrown);
                         caller.counts().failed(Refusals.labelOf(refusal));
                         result.completeExceptionally(refusal);
                     }
@@ -255,7 +255,7 @@ final class Calls {
     static <T> CompletableFuture<T> start(Supplier<CompletableFuture<T>> call) {
         try {
             return call.get();
-        } catch (WireException | QueueException e) {
+        } catch (WireException | ProtocolException e) {
             return CompletableFuture.failedFuture(e);
         }
     }

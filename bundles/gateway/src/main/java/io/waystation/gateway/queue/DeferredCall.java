@@ -1,8 +1,8 @@
 package io.waystation.gateway.queue;
 
+import io.waystation.spi.protocol.ProtocolException;
 import io.waystation.spi.protocol.queue.QueueAddress;
 import io.waystation.spi.protocol.queue.QueueConnection;
-import io.waystation.spi.protocol.queue.QueueException;
 
 import org.jspecify.annotations.Nullable;
 
@@ -69,7 +69,8 @@ final class DeferredCall<T> extends Step {
         return isAcknowledgement
                 ? CompletableFuture.completedStage(null)
                 : CompletableFuture.failedStage(
-                        new QueueException(
-                                QueueException.Reason.ILLEGAL_STATE, "The connection has ended"));
+                        new ProtocolException(
+                                ProtocolException.Reason.ILLEGAL_STATE,
+                                "The connection has ended"));
     }
 }

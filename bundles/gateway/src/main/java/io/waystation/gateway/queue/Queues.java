@@ -3,13 +3,13 @@ package io.waystation.gateway.queue;
 import io.waystation.gateway.queue.Calls.Presence;
 import io.waystation.gateway.session.MasterAccess;
 import io.waystation.gateway.session.Sessions;
+import io.waystation.spi.protocol.ProtocolException;
 import io.waystation.spi.protocol.queue.ConsumerRequest;
 import io.waystation.spi.protocol.queue.ConsumerRequest.Option;
 import io.waystation.spi.protocol.queue.QueueAddress;
 import io.waystation.spi.protocol.queue.QueueBranches;
 import io.waystation.spi.protocol.queue.QueueConnection;
 import io.waystation.spi.protocol.queue.QueueConsumer;
-import io.waystation.spi.protocol.queue.QueueException;
 import io.waystation.spi.protocol.queue.QueueListener;
 import io.waystation.spi.protocol.queue.QueueLogin;
 import io.waystation.spi.protocol.queue.QueueSender;
@@ -198,7 +198,7 @@ public final class Queues implements QueueConnection {
     }
 
     @Override
-    public void reportDropped(QueueException refusal) {
+    public void reportDropped(ProtocolException refusal) {
         context.onDropped().accept(String.valueOf(refusal.getMessage()), 1);
     }
 

@@ -1,8 +1,7 @@
 package io.waystation.gateway.queue;
 
 import io.waystation.spi.protocol.ProtocolException;
-import io.waystation.spi.protocol.queue.QueueException;
-import io.waystation.spi.protocol.queue.QueueException.Reason;
+import io.waystation.spi.protocol.ProtocolException.Reason;
 import io.waystation.wire.WireException;
 import io.waystation.wire.jms.JmsError;
 
@@ -18,18 +17,18 @@ final class Refusals {
 
     private Refusals() {}
 
-    static QueueException of(Throwable thrown) {
+    static ProtocolException of(Throwable thrown) {
         return switch (thrown) {
             case CompletionException wrapper when wrapper.getCause() != null ->
                     of(wrapper.getCause());
-            case QueueException known -> known;
+            case ProtocolException known -> known;
             case WireException refusal ->
-                    new QueueException(
+                    new ProtocolException(
                             reasonOf(JmsError.of(refusal.responseCode())),
                             String.valueOf(refusal.getMessage()));
             default -> {
                 LOG.error("A call of a protocol plugin's client failed", thrown);
-                yield new QueueException(Reason.INTERNAL, "Internal error: see the node's log");
+                yield new ProtocolException(Reason.INTERNAL, "Internal error: see the node's log");
             }
         };
     }
@@ -41,16 +40,15 @@ final class Refusals {
     }
 
     /** Returns the label under which the metrics count a refusal. */
-    static ProtocolException.Reason labelOf(QueueException refusal) {
+    static Reason labelOf(ProtocolException refusal) {
         return switch (refusal.reason()) {
-            case FORBIDDEN -> ProtocolException.Reason.FORBIDDEN;
-            case SELECTOR_INVALID -> ProtocolException.Reason.FILTER_INVALID;
-            case FULL -> ProtocolException.Reason.BUSY;
-            case LIMIT_EXCEEDED -> ProtocolException.Reason.TOO_LARGE;
-            case INTERNAL -> ProtocolException.Reason.IN_DOUBT;
+            case FORBIDDEN, FILTER_INVALID -> refusal.reason();
+            case FULL -> Reason.BUSY;
+            case LIMIT_EXCEEDED -> Reason.TOO_LARGE;
+            case INTERNAL -> Reason.IN_DOUBT;
             case ROLLED_BACK, BRANCH_UNKNOWN, HEURISTIC_COMMIT, HEURISTIC_ROLLBACK ->
-                    ProtocolException.Reason.ALREADY_ENDED;
-            default -> ProtocolException.Reason.INVALID;
+                    Reason.ALREADY_ENDED;
+            default -> Reason.INVALID;
         };
     }
 
@@ -61,7 +59,7 @@ final class Refusals {
             case UNSUPPORTED -> Reason.UNSUPPORTED;
             case INVALID_CLIENT_ID -> Reason.CLIENT_ID_INVALID;
             case INVALID_DESTINATION -> Reason.DESTINATION_INVALID;
-            case INVALID_SELECTOR -> Reason.SELECTOR_INVALID;
+            case INVALID_SELECTOR -> Reason.FILTER_INVALID;
             case ILLEGAL_STATE, XID_DUPLICATE, MESSAGE_GONE -> Reason.ILLEGAL_STATE;
             case FULL, BLOCKED -> Reason.FULL;
             case LIMIT_EXCEEDED -> Reason.LIMIT_EXCEEDED;

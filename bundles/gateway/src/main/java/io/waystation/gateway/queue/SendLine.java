@@ -1,7 +1,7 @@
 package io.waystation.gateway.queue;
 
+import io.waystation.spi.protocol.ProtocolException;
 import io.waystation.spi.protocol.queue.QueueAddress;
-import io.waystation.spi.protocol.queue.QueueException;
 import io.waystation.spi.protocol.queue.QueueMessage;
 import io.waystation.spi.protocol.queue.QueueSender;
 import io.waystation.wire.WireException;
@@ -118,8 +118,8 @@ final class SendLine implements QueueSender {
 
     void requireRunning() {
         if (isStopped()) {
-            throw new QueueException(
-                    QueueException.Reason.ROLLED_BACK,
+            throw new ProtocolException(
+                    ProtocolException.Reason.ROLLED_BACK,
                     "An earlier request has failed or was rolled back");
         }
     }

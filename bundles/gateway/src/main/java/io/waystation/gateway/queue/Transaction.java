@@ -1,8 +1,8 @@
 package io.waystation.gateway.queue;
 
 import io.waystation.gateway.queue.Calls.Presence;
+import io.waystation.spi.protocol.ProtocolException;
 import io.waystation.spi.protocol.queue.QueueBranches;
-import io.waystation.spi.protocol.queue.QueueException;
 import io.waystation.spi.protocol.queue.QueueMessage;
 import io.waystation.spi.protocol.queue.QueueTransaction;
 import io.waystation.wire.WireException;
@@ -38,7 +38,7 @@ final class Transaction implements QueueTransaction {
     private CompletableFuture<Void> staging = CompletableFuture.completedFuture(null);
 
     private int staged;
-    private @Nullable QueueException failure;
+    private @Nullable ProtocolException failure;
     private boolean isRolledBack;
 
     /**
@@ -120,7 +120,7 @@ final class Transaction implements QueueTransaction {
     }
 
     @Override
-    public void fail(QueueException cause) {
+    public void fail(ProtocolException cause) {
         if (failure == null) {
             failure = cause;
         }
@@ -174,8 +174,8 @@ final class Transaction implements QueueTransaction {
     /** Makes sure of the rollback, and then fails. */
     private CompletableFuture<Void> undo(
             JmsOperation operation, JmsFields request, Throwable thrown) {
-        QueueException cause = Refusals.of(thrown);
-        if (cause.reason() == QueueException.Reason.ROLLED_BACK) {
+        ProtocolException cause = Refusals.of(thrown);
+        if (cause.reason() == ProtocolException.Reason.ROLLED_BACK) {
             return CompletableFuture.failedFuture(cause);
         }
         request.with(JmsField.MESSAGES, null).with(JmsField.FAILED, true);
@@ -188,8 +188,8 @@ final class Transaction implements QueueTransaction {
                                     || Refusals.is(JmsError.INTERNAL, refusal))) {
                         throw Refusals.of(refusal);
                     }
-                    throw new QueueException(
-                            QueueException.Reason.ROLLED_BACK,
+                    throw new ProtocolException(
+                            ProtocolException.Reason.ROLLED_BACK,
                             "The transaction was rolled back. " + cause.getMessage());
                 });
     }

@@ -17,12 +17,6 @@ public interface ClientAccess {
     String NODE_USER = "(node)";
 
     /**
-     * The path of a marker file that exists while access control is enabled, relative to the node's
-     * home directory.
-     */
-    String MARKER = "etc/access-control.enabled";
-
-    /**
      * The name of the file with the credentials of local commands until a client user exists. It is
      * in {@code etc}, or in the home directory if that is read-only.
      */
@@ -48,55 +42,39 @@ public interface ClientAccess {
      * waits for its set-up or for the choice between keys and anonymous access. Returns an
      * explanation and the remedy if so, and empty otherwise. Thread-safe and non-blocking.
      */
-    default Optional<String> lockout() {
-        return Optional.empty();
-    }
+    Optional<String> lockout();
 
     /**
      * Returns the rate limits, which apply whether or not access control is on. Returns the same
      * instance until they change. Called for each request; thread-safe and non-blocking.
      */
-    default List<RateLimit> rateLimits() {
-        return List.of();
-    }
+    List<RateLimit> rateLimits();
 
     /** Returns the rules for client certificates. Always returns the same instance. */
-    default ClientCertificates certificates() {
-        return ClientCertificates.off();
-    }
+    ClientCertificates certificates();
 
     /**
      * Returns whether a peer may name its client by the PROXY protocol. Thread-safe and
      * non-blocking.
      */
-    default boolean isTrustedProxy(InetAddress peer) {
-        return false;
-    }
+    boolean isTrustedProxy(InetAddress peer);
 
     /** Returns whether requests may carry SOFAMQ's signature. Thread-safe and non-blocking. */
-    default boolean acceptsSofaMqSignature() {
-        return false;
-    }
+    boolean acceptsSofaMqSignature();
 
     /**
      * Returns the secret keys that are valid for a user now, besides {@link
      * ClientRights#secretKey}. During a key rotation they include the previous key. Call it only
      * for a signature that the user's own key does not match. Thread-safe and non-blocking.
      */
-    default List<String> otherSecretKeys(String accessKey) {
-        return List.of();
-    }
+    List<String> otherSecretKeys(String accessKey);
 
     /**
      * Records that a client has signed a request with one of the {@link #otherSecretKeys}.
      * Thread-safe; performs no I/O.
      */
-    default void recordKeyUse(String accessKey, String secretKey, InetSocketAddress client) {
-        // The default implementation has no other keys.
-    }
+    void recordKeyUse(String accessKey, String secretKey, InetSocketAddress client);
 
     /** Records a client's administrative request in the audit log. Thread-safe; never blocks. */
-    default void audit(ClientChange change) {
-        // The default implementation has no audit log.
-    }
+    void audit(ClientChange change);
 }

@@ -9,7 +9,5 @@ public interface ClientProtocols {
     boolean isEnabled(String protocol);
 
     /** Returns whether clients' namespaces have their own topics. Thread-safe and non-blocking. */
-    default boolean separatesNamespaces() {
-        return true;
-    }
+    boolean separatesNamespaces();
 }

@@ -1,6 +1,7 @@
 package io.waystation.internal.alarm;
 
 import io.waystation.spi.alarm.ReplicaAlarm;
+
 import org.osgi.annotation.versioning.ConsumerType;
 
 import java.util.List;

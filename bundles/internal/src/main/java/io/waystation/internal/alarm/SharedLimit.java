@@ -2,6 +2,7 @@ package io.waystation.internal.alarm;
 
 import io.waystation.spi.alarm.ReplicaAlarm;
 import io.waystation.spi.alarm.ReplicaAlarms;
+
 import java.util.Optional;
 
 /**

@@ -16,8 +16,6 @@ import javax.net.ssl.SSLEngine;
  */
 @ProviderType
 public interface ClientCertificates {
-    /** The marker file that exists while certificates are required, relative to the node's home. */
-    String MARKER = "etc/client-certificates.required";
 
     /**
      * The name of the file with the nodes' own certificate and key, for local commands. It is in

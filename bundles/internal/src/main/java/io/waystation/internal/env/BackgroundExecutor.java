@@ -1,11 +1,13 @@
 package io.waystation.internal.env;
 
 import io.waystation.spi.env.SerialExecutor;
+
 import org.jspecify.annotations.Nullable;
 
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -108,6 +110,11 @@ public final class BackgroundExecutor implements SerialExecutor {
         if (!inExecutor()) {
             terminated.join();
         }
+    }
+
+    @Override
+    public List<StackTraceElement> stackTrace() {
+        return List.of();
     }
 
     /**

@@ -2,6 +2,7 @@ package io.waystation.internal.env;
 
 import io.waystation.spi.env.NodeClock;
 import io.waystation.spi.env.SerialExecutor;
+
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayDeque;

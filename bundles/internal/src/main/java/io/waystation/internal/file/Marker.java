@@ -1,8 +1,5 @@
 package io.waystation.internal.file;
 
-import io.waystation.internal.access.ClientAccess;
-import io.waystation.internal.certificate.ClientCertificates;
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,8 +10,8 @@ import java.util.function.Consumer;
  * that loses this directory stays protected.
  */
 public enum Marker {
-    ACCESS_CONTROL(ClientAccess.MARKER, "access control on"),
-    CLIENT_CERTIFICATES(ClientCertificates.MARKER, "client certificates required"),
+    ACCESS_CONTROL("etc/access-control.enabled", "access control on"),
+    CLIENT_CERTIFICATES("etc/client-certificates.required", "client certificates required"),
     TLS("etc/tls.enforced", "TLS enforced");
 
     private final String path;

@@ -17,7 +17,5 @@ public interface DiskHealth {
      * Returns whether the disk of a node of this cluster is known to be slow, or was slow so
      * recently that the node should not become master.
      */
-    default boolean isSlow(NodeId node) {
-        return false;
-    }
+    boolean isSlow(NodeId node);
 }

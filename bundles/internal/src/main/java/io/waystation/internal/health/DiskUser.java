@@ -20,9 +20,7 @@ import java.util.Set;
 @ConsumerType
 public interface DiskUser {
     /** Returns the disk operations that the node monitors to detect a stall. */
-    default List<DiskActivity> activities() {
-        return List.of();
-    }
+    List<DiskActivity> activities();
 
     /**
      * Returns the running executors that the node monitors to detect a stall. Each key is a
@@ -38,14 +36,10 @@ public interface DiskUser {
      * no quorum. After a disk stall, this node hands its roles over only if a majority of these
      * nodes is healthy.
      */
-    default Set<NodeId> quorum() {
-        return Set.of();
-    }
+    Set<NodeId> quorum();
 
     /** Returns this component's replicas of broker groups. */
-    default List<WatchedReplica> replicas() {
-        return List.of();
-    }
+    List<WatchedReplica> replicas();
 
     /**
      * Starts transferring the leadership of this component's {@link #quorum}, because this node's
@@ -53,7 +47,5 @@ public interface DiskUser {
      *
      * @return false if this node is not the leader
      */
-    default boolean resignLeadership() {
-        return false;
-    }
+    boolean resignLeadership();
 }

@@ -34,9 +34,7 @@ public interface MastershipProvider {
      * Reports that this node's replica has stopped or cannot be opened, so that no election waits
      * for it. The report applies until the next {@link #open} of that group. Never blocks.
      */
-    default void reportUnavailable(GroupName group) {
-        // The default implementation has no controller to notify.
-    }
+    void reportUnavailable(GroupName group);
 
     /**
      * Subscribes to notifications of placement mismatches. A group is reported if the replicas on
@@ -46,7 +44,5 @@ public interface MastershipProvider {
      * @param placements receives the desired members of each reported group. It is called on any
      *     thread and must not block
      */
-    default void watch(Consumer<Placement> placements) {
-        // The default implementation has no controller that supplies placements.
-    }
+    void watch(Consumer<Placement> placements);
 }

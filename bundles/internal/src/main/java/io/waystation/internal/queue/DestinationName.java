@@ -1,9 +1,9 @@
 package io.waystation.internal.queue;
 
+import io.waystation.spi.protocol.ProtocolException;
+import io.waystation.spi.protocol.ProtocolException.Reason;
 import io.waystation.spi.protocol.queue.QueueAddress;
 import io.waystation.spi.protocol.queue.QueueAddress.Kind;
-import io.waystation.spi.protocol.queue.QueueException;
-import io.waystation.spi.protocol.queue.QueueException.Reason;
 
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 
 /**
  * A name in ActiveMQ's syntax, such as {@code A,topic://B?consumer.exclusive=true}. What is not
- * implemented causes a {@link QueueException} that names it.
+ * implemented causes a {@link ProtocolException} that names it.
  *
  * @param parts the destinations that each get a copy of a sent message
  * @param options the options of a consumer, without their prefix. A producer may share its name
@@ -50,7 +50,7 @@ public record DestinationName(List<QueueAddress> parts, Map<String, String> opti
         }
         for (QueueAddress part : parts) {
             if (SPECIAL.matcher(part.name()).lookingAt()) {
-                throw new QueueException(
+                throw new ProtocolException(
                         Reason.UNSUPPORTED,
                         "The destination "
                                 + part.name()
@@ -78,7 +78,7 @@ public record DestinationName(List<QueueAddress> parts, Map<String, String> opti
     public static void checkRetroactive(boolean isRetroactive, QueueAddress source) {
         if (isRetroactive
                 && (source.kind() == Kind.TOPIC || source.kind() == Kind.TEMPORARY_TOPIC)) {
-            throw new QueueException(
+            throw new ProtocolException(
                     Reason.UNSUPPORTED,
                     "The option consumer.retroactive is not supported for a topic");
         }
@@ -134,7 +134,7 @@ public record DestinationName(List<QueueAddress> parts, Map<String, String> opti
                             "consumer.dispatchAsync" ->
                             "(?i)true|false";
                     default ->
-                            throw new QueueException(
+                            throw new ProtocolException(
                                     Reason.UNSUPPORTED,
                                     "The destination option " + option + " is not supported");
                 };
@@ -144,7 +144,7 @@ public record DestinationName(List<QueueAddress> parts, Map<String, String> opti
         return URLDecoder.decode(encoded, StandardCharsets.UTF_8);
     }
 
-    private static QueueException invalid(String message) {
-        return new QueueException(Reason.DESTINATION_INVALID, message);
+    private static ProtocolException invalid(String message) {
+        return new ProtocolException(Reason.DESTINATION_INVALID, message);
     }
 }

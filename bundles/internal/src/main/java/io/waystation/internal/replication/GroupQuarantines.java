@@ -31,16 +31,11 @@ public interface GroupQuarantines {
     /**
      * Reads the messages of a quarantine entry in log order.
      *
+     * @param from the number of messages to skip
      * @param messages receives each message, and returns false to stop reading
      * @return false if the id is unknown
      */
-    boolean read(String id, Predicate<KeptMessage> messages);
-
-    /** Reads like {@link #read(String, Predicate)}, but skips the first {@code from} messages. */
-    default boolean read(String id, long from, Predicate<KeptMessage> messages) {
-        long[] number = {0};
-        return read(id, message -> number[0]++ < from || messages.test(message));
-    }
+    boolean read(String id, long from, Predicate<KeptMessage> messages);
 
     /**
      * Permanently deletes a quarantine entry.
@@ -54,15 +49,11 @@ public interface GroupQuarantines {
      * #read}. Committed messages come first. Uncommitted sends follow, and have a {@code
      * TRANSACTION} field. An envelope that has a {@code BODY_LENGTH} field is incomplete.
      */
-    default boolean readJms(String id, Predicate<byte[]> envelopes) {
-        return group(id).isPresent();
-    }
+    boolean readJms(String id, Predicate<byte[]> envelopes);
 
     /**
      * Describes, in English, any data that was skipped while a quarantine entry was read to its
      * end. Returns an empty string if nothing was skipped.
      */
-    default String omission(String id) {
-        return "";
-    }
+    String omission(String id);
 }

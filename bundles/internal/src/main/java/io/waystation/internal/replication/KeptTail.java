@@ -46,31 +46,4 @@ public record KeptTail(
     public KeptTail {
         topics = List.copyOf(topics);
     }
-
-    /** Creates the entry for a readable, truncated log tail. */
-    public KeptTail(
-            String id,
-            GroupName group,
-            Term term,
-            Term cutBy,
-            long firstIndex,
-            long lastIndex,
-            long messages,
-            List<String> topics,
-            long keptAtMs,
-            long bytes) {
-        this(
-                id,
-                group,
-                term,
-                cutBy,
-                firstIndex,
-                lastIndex,
-                messages,
-                topics,
-                keptAtMs,
-                bytes,
-                TRUNCATED,
-                "");
-    }
 }

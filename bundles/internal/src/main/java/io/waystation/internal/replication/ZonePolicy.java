@@ -3,7 +3,6 @@ package io.waystation.internal.replication;
 import io.waystation.spi.Check;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.alarm.ReplicaAlarm;
-import io.waystation.spi.replication.GroupOptions;
 import io.waystation.spi.replication.GroupOptions.BelowMinimum;
 
 import java.util.Collection;

@@ -15,39 +15,53 @@ import java.util.function.Function;
 public interface RouteOverlay {
 
     /** Changes nothing. */
-    RouteOverlay NONE = new RouteOverlay() {};
+    RouteOverlay NONE =
+            new RouteOverlay() {
+
+                @Override
+                public boolean isReady() {
+                    return true;
+                }
+
+                @Override
+                public Optional<CompletableFuture<byte[]>> route(
+                        String topic, Function<String, Optional<byte[]>> own) {
+                    return Optional.empty();
+                }
+
+                @Override
+                public Optional<CompletableFuture<byte[]>> members(String consumerGroup) {
+                    return Optional.empty();
+                }
+
+                @Override
+                public Optional<CompletableFuture<byte[]>> assignment(byte[] request) {
+                    return Optional.empty();
+                }
+            };
 
     /**
      * Returns false while the routes are unknown. The name server then sends clients to another
      * one.
      */
-    default boolean isReady() {
-        return true;
-    }
+    boolean isReady();
 
     /**
      * Returns the route to serve for a topic, or empty for this cluster's own.
      *
      * @param own returns this cluster's route for any topic, if it has one
      */
-    default Optional<CompletableFuture<byte[]>> route(
-            String topic, Function<String, Optional<byte[]>> own) {
-        return Optional.empty();
-    }
+    Optional<CompletableFuture<byte[]>> route(String topic, Function<String, Optional<byte[]>> own);
 
     /**
      * Returns the response to a request for a group's members, or empty if the broker knows them
      * all.
      */
-    default Optional<CompletableFuture<byte[]>> members(String consumerGroup) {
-        return Optional.empty();
-    }
+    Optional<CompletableFuture<byte[]>> members(String consumerGroup);
 
     /**
      * Returns the response to a request for a queue assignment, or empty if the broker assigns the
      * queues.
      */
-    default Optional<CompletableFuture<byte[]>> assignment(byte[] request) {
-        return Optional.empty();
-    }
+    Optional<CompletableFuture<byte[]>> assignment(byte[] request);
 }

@@ -18,26 +18,22 @@ import java.util.Set;
 @ProviderType
 public interface RouteRegistry {
 
-    /** Publishes the route of a new or changed replica of a broker group. */
-    void publish(BrokerRoute route);
-
-    /** Publishes a route with its {@code host:port} for external clients, which may be empty. */
-    default void publish(BrokerRoute route, String externalAddress) {
-        publish(route);
+    /** Publishes the route of a replica that has no other address than its own. */
+    default void publish(BrokerRoute route) {
+        publish(route, "", PublishedAddress.NONE);
     }
 
     /**
-     * Publishes a route with a load balancer through which this replica has reached the master.
-     * Applications get the balancer's address as long as any replica publishes it.
+     * Publishes the route of a new or changed replica of a broker group.
+     *
+     * @param externalAddress its {@code host:port} for external clients, which may be empty
+     * @param published a load balancer through which this replica has reached the master.
+     *     Applications get the balancer's address as long as any replica publishes it
      */
-    default void publish(BrokerRoute route, String externalAddress, PublishedAddress published) {
-        publish(route, externalAddress);
-    }
+    void publish(BrokerRoute route, String externalAddress, PublishedAddress published);
 
     /** Returns the address that applications get for a group in place of its master's. */
-    default PublishedAddress publishedAddress(GroupName group) {
-        return PublishedAddress.NONE;
-    }
+    PublishedAddress publishedAddress(GroupName group);
 
     /**
      * Publishes created or changed topics of a group.
@@ -68,9 +64,7 @@ public interface RouteRegistry {
      * Like {@link #queues}, but includes the groups that have become unreachable since this node
      * started. The map must not be modified.
      */
-    default Map<GroupName, TopicRoute> lastKnownQueues(String topic) {
-        return queues(topic);
-    }
+    Map<GroupName, TopicRoute> lastKnownQueues(String topic);
 
     /**
      * Returns the topics that are {@linkplain TopicRoute#isLocalFirst local-first} in any group.
@@ -89,22 +83,16 @@ public interface RouteRegistry {
      * Sets whether this node's site is isolated. While it is, the node's name server disconnects
      * clients that request a route, so that they try another name server.
      */
-    default void setIsolated(boolean isIsolated) {}
+    void setIsolated(boolean isIsolated);
 
     /** Returns the value of the last {@link #setIsolated}. */
-    default boolean isIsolated() {
-        return false;
-    }
+    boolean isIsolated();
 
     /** Returns what a migration adds to the routes. */
-    default RouteOverlay overlay() {
-        return RouteOverlay.NONE;
-    }
+    RouteOverlay overlay();
 
     /**
      * Returns false if a group is being deleted, or an operator has removed its write permission.
      */
-    default boolean isOfferedToProducers(GroupName group) {
-        return true;
-    }
+    boolean isOfferedToProducers(GroupName group);
 }

@@ -96,12 +96,6 @@ public interface DisasterRecovery {
                     SeedingProgress.NONE);
         }
 
-        /** Returns this state with the given progress. */
-        public LinkState withSeeding(SeedingProgress progress) {
-            return new LinkState(
-                    group, primary, mirror, epoch, state, lag, detail, protection, progress);
-        }
-
         /** Creates a state whose protection is unknown. */
         public LinkState(
                 GroupName group,
@@ -196,22 +190,16 @@ public interface DisasterRecovery {
      * Returns the {@code host:port} at which clients reach each replica of a broker group at a
      * site, as far as the replicas have reported it. Does not block.
      */
-    default List<String> clientAddresses(GroupName group, String site) {
-        return List.of();
-    }
+    List<String> clientAddresses(GroupName group, String site);
 
     /** Returns a broker group's newest known epoch, or {@link SiteEpoch#NONE}. Does not block. */
-    default SiteEpoch epoch(GroupName group) {
-        return SiteEpoch.NONE;
-    }
+    SiteEpoch epoch(GroupName group);
 
     /**
      * Returns how many milliseconds ago a site last reported the state of a broker group, or -1 if
      * this node has no such report. Does not block.
      */
-    default long reportAgeMs(GroupName group, String site) {
-        return -1;
-    }
+    long reportAgeMs(GroupName group, String site);
 
     /**
      * Moves a broker group's primary role to the given site without losing data. Both sites must be
@@ -223,9 +211,7 @@ public interface DisasterRecovery {
      * Returns the expected outcome of a {@link #failover}, based on the latest poll of the sites.
      * Does not block.
      */
-    default FailoverPreview previewFailover(GroupName group, String site) {
-        return new FailoverPreview(group, site, -1, -1, "The link cannot estimate the loss.");
-    }
+    FailoverPreview previewFailover(GroupName group, String site);
 
     /**
      * Promotes the given site to primary of a broker group, and returns once that site accepts

@@ -48,17 +48,13 @@ public interface LogSource {
     Read read(LogPoint after, int bytesMax, long waitMs);
 
     /** Returns the lineage (history of epochs) of the committed log. Does not block. */
-    default Lineage lineage() {
-        throw new UnsupportedOperationException("lineage");
-    }
+    Lineage lineage();
 
     /**
      * Finds the last committed record that ends at or before a position. Returns its end position
      * and checksum, without the running totals, or empty if the log no longer has such a record.
      */
-    default Optional<LogPoint> pointAtOrBefore(long position) {
-        return Optional.empty();
-    }
+    Optional<LogPoint> pointAtOrBefore(long position);
 
     /**
      * Computes the digest of this replica's data. Fails with {@code RETRY} if the log grows during

@@ -51,22 +51,17 @@ public interface MirrorSeed {
      * Starts building the source's snapshot in {@link #directory} from the records that this
      * replica already has. Returns empty if there are none.
      */
-    default Optional<SnapshotAssembly> assemble(
-            SnapshotLog source, SnapshotAssembly.Numbering numbering) {
-        return Optional.empty();
-    }
+    Optional<SnapshotAssembly> assemble(SnapshotLog source, SnapshotAssembly.Numbering numbering);
 
     /**
      * Deletes the files that are kept for {@link #assemble}. The replica's store is not affected.
      */
-    default void discardReusable() {}
+    void discardReusable();
 
     /**
      * Opens the log of a snapshot that this replica has created or staged, to serve it to others.
      */
-    default SnapshotLog readSnapshot(Path directory) {
-        throw new UnsupportedOperationException("readSnapshot");
-    }
+    SnapshotLog readSnapshot(Path directory);
 
     /** Marks the snapshot files in {@link #directory} as complete, and fsyncs them. */
     void stage(long snapshotId);
@@ -75,7 +70,7 @@ public interface MirrorSeed {
      * Deletes an incomplete or staged snapshot. Called if the replica is promoted before the
      * snapshot is installed.
      */
-    default void cancel() {}
+    void cancel();
 
     /** Closes the replica. Call it once all replicas of the site have staged the snapshot. */
     void retire();

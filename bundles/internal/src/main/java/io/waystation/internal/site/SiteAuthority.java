@@ -56,26 +56,21 @@ public interface SiteAuthority {
      * @param primaryAddress the client address of the other site's master if that site is the
      *     primary; otherwise empty
      * @param primaryZone that master's zone, which is needed to route local-first topics
+     * @param externalAddress that master's address for external clients, which may be empty
      */
-    void observe(int epoch, String primaryAddress, String primaryZone);
-
-    /** Reports the same, with that master's address for external clients, which may be empty. */
-    default void observe(
-            int epoch, String primaryAddress, String primaryZone, String externalAddress) {
-        observe(epoch, primaryAddress, primaryZone);
-    }
+    void observe(int epoch, String primaryAddress, String primaryZone, String externalAddress);
 
     /**
      * Makes a primary wait for {@link #observe} as after a restart, because its site was down. It
      * has no effect if a witness or {@code dr.startupWaitMs} limits that wait.
      */
-    default void awaitOtherSite() {}
+    void awaitOtherSite();
 
     /**
      * Reports the feature level of the other site. A log that is replicated between sites starts
      * recording its {@link io.waystation.internal.log.Lineage} only once both sites are at level 3.
      */
-    default void observeFeatureLevel(int level) {}
+    void observeFeatureLevel(int level);
 
     /**
      * Replaces the write permit. If a witness is configured to arbitrate between the sites, a
@@ -98,7 +93,7 @@ public interface SiteAuthority {
      *
      * @param epoch the number of this site's current epoch
      */
-    default void confirm(int epoch, LogPoint mirrored) {}
+    void confirm(int epoch, LogPoint mirrored);
 
     /**
      * Makes the log synchronous: every later record is acknowledged and delivered only after {@link
@@ -109,9 +104,7 @@ public interface SiteAuthority {
      * @param epoch the expected number of the current site epoch
      * @return the end of the record. Once the mirror's log reaches it, a failover loses nothing
      */
-    default CompletableFuture<LogPoint> requireMirror(int epoch) {
-        return CompletableFuture.failedFuture(new UnsupportedOperationException("requireMirror"));
-    }
+    CompletableFuture<LogPoint> requireMirror(int epoch);
 
     /**
      * Makes the log asynchronous, and releases the records that wait for the mirror site. The
@@ -122,9 +115,7 @@ public interface SiteAuthority {
      * @param synchronousFrom the expected {@link SiteStatus#synchronousFrom}; the call fails with
      *     {@code RETRY} if it has changed, so that a delayed call cannot end a later period
      */
-    default CompletableFuture<LogPoint> waiveMirror(int epoch, long synchronousFrom) {
-        return CompletableFuture.failedFuture(new UnsupportedOperationException("waiveMirror"));
-    }
+    CompletableFuture<LogPoint> waiveMirror(int epoch, long synchronousFrom);
 
     /**
      * Refuses new writes for the given duration. The future completes with the end of the log once
@@ -169,18 +160,14 @@ public interface SiteAuthority {
      * positions times the increase in the epoch number. There is no gap if an empty log starts its
      * first epoch.
      */
-    default CompletableFuture<LogPoint> promote(Promotion promotion) {
-        return CompletableFuture.failedFuture(new UnsupportedOperationException("promote"));
-    }
+    CompletableFuture<LogPoint> promote(Promotion promotion);
 
     /**
      * Makes the read-only copy of a group that is no longer mirrored writable. The log continues
      * after a gap and under a new id, so if the sites are paired again, neither log replaces the
      * other by itself.
      */
-    default CompletableFuture<LogPoint> detach() {
-        return CompletableFuture.failedFuture(new UnsupportedOperationException("detach"));
-    }
+    CompletableFuture<LogPoint> detach();
 
     /**
      * Waits until the replication strategy accepts writes. After the gap of a promotion, it refuses
@@ -190,9 +177,7 @@ public interface SiteAuthority {
      * @return the end of the committed log; fails with {@code RETRY} and the strategy's reason
      *     after five seconds
      */
-    default CompletableFuture<LogPoint> awaitWritable() {
-        return CompletableFuture.failedFuture(new UnsupportedOperationException("awaitWritable"));
-    }
+    CompletableFuture<LogPoint> awaitWritable();
 
     /**
      * Durably marks this site's log as {@link SiteRole#STALE}, so that it waits to be replaced with

@@ -44,26 +44,20 @@ public interface SiteGroup {
      * Returns the open replica's {@code host:port} for external clients, or an empty string. Does
      * not block.
      */
-    default String externalAddress() {
-        return "";
-    }
+    String externalAddress();
 
     /**
      * Returns whether the replica serves clients only under a site lease. When a witness is added,
      * this becomes true a moment after the link has learned of it.
      */
-    default boolean requiresLease() {
-        return true;
-    }
+    boolean requiresLease();
 
     /**
      * Returns what users have stored in this replica. A mirror without {@link Content#MESSAGES}
      * replaces an unrelated log by itself. Reads from disk, and fails with {@code RETRY} while the
      * replica is closed.
      */
-    default Content content() {
-        return Content.MESSAGES;
-    }
+    Content content();
 
     /** Returns read access to the committed log. */
     LogSource source();

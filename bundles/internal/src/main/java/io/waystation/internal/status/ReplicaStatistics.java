@@ -29,30 +29,4 @@ public record ReplicaStatistics(
         double outTotal,
         double sendQueueBytes,
         String latencyHistogram,
-        Map<String, RateLimitCounts> rateLimits) {
-    /** Creates the measurements of a replica without rate limits. */
-    public ReplicaStatistics(
-            double inPerSecond,
-            double outPerSecond,
-            double storedTotal,
-            double diskRatio,
-            double heapRatio,
-            double latencyMs,
-            double inTotal,
-            double outTotal,
-            double sendQueueBytes,
-            String latencyHistogram) {
-        this(
-                inPerSecond,
-                outPerSecond,
-                storedTotal,
-                diskRatio,
-                heapRatio,
-                latencyMs,
-                inTotal,
-                outTotal,
-                sendQueueBytes,
-                latencyHistogram,
-                Map.of());
-    }
-}
+        Map<String, RateLimitCounts> rateLimits) {}

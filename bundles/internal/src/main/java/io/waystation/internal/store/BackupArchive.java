@@ -2,7 +2,6 @@ package io.waystation.internal.store;
 
 import org.osgi.annotation.versioning.ProviderType;
 
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -28,14 +27,10 @@ public interface BackupArchive {
     long verify(Path directory, BackupProgress progress);
 
     /** Returns the part of the log that the backup in a group's directory can replay. */
-    default BackupLog log(Path directory) {
-        return BackupLog.UNKNOWN;
-    }
+    BackupLog log(Path directory);
 
     /**
      * Returns whether a backup was written with {@link BackupAttachments}, even if they are lost.
      */
-    default boolean hasAttachments(Path directory) {
-        return Files.exists(directory.resolve(BackupAttachments.IN_BACKUP));
-    }
+    boolean hasAttachments(Path directory);
 }

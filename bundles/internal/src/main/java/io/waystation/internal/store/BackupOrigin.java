@@ -12,13 +12,4 @@ import io.waystation.spi.NodeId;
  *     not, the backup also holds the log frames that the replica had not applied
  */
 public record BackupOrigin(
-        NodeId node, GroupName group, String strategy, long timeMs, boolean isConfirmed) {
-
-    /**
-     * Creates the origin of a backup whose replica had applied everything that its master had
-     * committed.
-     */
-    public BackupOrigin(NodeId node, GroupName group, String strategy, long timeMs) {
-        this(node, group, strategy, timeMs, true);
-    }
-}
+        NodeId node, GroupName group, String strategy, long timeMs, boolean isConfirmed) {}

@@ -40,7 +40,5 @@ public interface BackupRestores {
      * @throws io.waystation.spi.WaystationException ({@code ERROR}) if a backup is damaged, or the
      *     backups do not cover the time
      */
-    default BackupRecords open(BackupParts backup, @Nullable BackupParts base, long untilMs) {
-        throw new UnsupportedOperationException("This store reads only whole backups");
-    }
+    BackupRecords open(BackupParts backup, @Nullable BackupParts base, long untilMs);
 }

@@ -30,5 +30,5 @@ public interface BackupSink {
     String add(String name, Path file, IntConsumer progress) throws IOException;
 
     /** Receives the part of the log that the backup can replay, after the last file. */
-    default void describe(BackupLog log) {}
+    void describe(BackupLog log);
 }

@@ -34,7 +34,7 @@ public interface BackupSource extends AutoCloseable {
      * Durably copies the {@link BackupAttachments} to a file, if the backup has them. It does not
      * verify them.
      */
-    default void fetchAttachments(Path file) throws IOException {}
+    void fetchAttachments(Path file) throws IOException;
 
     /**
      * Returns a local directory with the backup of a group.

@@ -42,7 +42,5 @@ public interface BackupTopics {
      * Passes a topic to a sink if the backup has it, without creating a store. It reads and
      * verifies the whole log in either case.
      */
-    default void stream(BackupRecords backup, String topic, Sink sink) {
-        throw new UnsupportedOperationException("This broker reads only restored stores");
-    }
+    void stream(BackupRecords backup, String topic, Sink sink);
 }

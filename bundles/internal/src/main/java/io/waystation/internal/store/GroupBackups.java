@@ -1,7 +1,6 @@
 package io.waystation.internal.store;
 
 import io.waystation.spi.GroupName;
-import io.waystation.spi.WaystationException;
 
 import org.osgi.annotation.versioning.ProviderType;
 
@@ -28,16 +27,10 @@ public interface GroupBackups {
     BackupSummary backup(GroupName group, Path directory, BackupProgress progress);
 
     /** Writes an incremental backup, given the directory of an earlier backup of the group. */
-    default BackupSummary backup(
-            GroupName group, Path directory, Path base, BackupProgress progress) {
-        return backup(group, directory, progress);
-    }
+    BackupSummary backup(GroupName group, Path directory, Path base, BackupProgress progress);
 
     /**
      * Passes the files of a group's backup to a sink, without writing them to a directory first.
      */
-    default BackupSink.Result backup(GroupName group, BackupSink sink, BackupProgress progress) {
-        throw new WaystationException(
-                WaystationException.Category.ERROR, "This broker does not support cluster backups");
-    }
+    BackupSink.Result backup(GroupName group, BackupSink sink, BackupProgress progress);
 }

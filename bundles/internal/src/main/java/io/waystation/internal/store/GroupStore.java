@@ -2,7 +2,6 @@ package io.waystation.internal.store;
 
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.log.BatchRecord;
-import io.waystation.spi.log.MessageEntry;
 import io.waystation.spi.log.MessageLog;
 
 import org.jspecify.annotations.Nullable;
@@ -57,13 +56,7 @@ public interface GroupStore extends AutoCloseable {
      * Returns an exclusive upper bound on the ids of a topic's queues that have ever had a message.
      * The default tests each of the 1,024 possible queues; a store should use its index.
      */
-    default int queueIdLimit(int topicNumber) {
-        int limit = 1024;
-        while (limit > 0 && queue(MessageEntry.queue(topicNumber, limit - 1)).nextOffset() == 0) {
-            limit--;
-        }
-        return limit;
-    }
+    int queueIdLimit(int topicNumber);
 
     /** Returns the interface for looking up messages by log position, key and time. */
     MessageFinder finder();
@@ -92,10 +85,7 @@ public interface GroupStore extends AutoCloseable {
      *     offset
      * @throws WaystationException ({@code FATAL}) if the store does not support reclaiming
      */
-    default void reclaim(long position, Map<Long, Long> firstOffsets) {
-        throw new WaystationException(
-                WaystationException.Category.FATAL, "This store does not support reclaiming");
-    }
+    void reclaim(long position, Map<Long, Long> firstOffsets);
 
     /**
      * Starts freeing the space before the {@linkplain #reclaim reclaim position} in the background.
@@ -105,23 +95,13 @@ public interface GroupStore extends AutoCloseable {
      * @param pinPrefixes the prefixes of the state keys that pin entries. Such a key consists of
      *     the prefix and the big-endian int64 position of an entry that is not a message. A key
      *     must not be added once the reclaim position has passed its entry
+     * @param pinLists the rows that pin several entries. A pin may move to another such row in one
+     *     frame
      */
-    default void startReclaiming(List<byte[]> pinPrefixes) {
-        startReclaiming(pinPrefixes, List.of());
-    }
-
-    /**
-     * Like {@link #startReclaiming(List)}, for a state that also has rows that pin several entries,
-     * as it does from feature level 6. A pin may move to another such row in one frame.
-     */
-    default void startReclaiming(List<byte[]> pinPrefixes, List<PinLists> pinLists) {
-        // The default store frees space only by trimming.
-    }
+    void startReclaiming(List<byte[]> pinPrefixes, List<PinLists> pinLists);
 
     /** Returns the reclaim position and the progress in freeing space. Does not block. */
-    default ReclaimStatus reclaimStatus() {
-        return ReclaimStatus.idleAt(0);
-    }
+    ReclaimStatus reclaimStatus();
 
     /**
      * Visits what remains of the records before the log's first frame, in log order, until the
@@ -131,9 +111,7 @@ public interface GroupStore extends AutoCloseable {
      * @param fromPosition records that end at or before it are skipped
      * @return the number of damaged parts that were skipped
      */
-    default long visitReclaimed(long fromPosition, Predicate<BatchRecord> visitor) {
-        return 0;
-    }
+    long visitReclaimed(long fromPosition, Predicate<BatchRecord> visitor);
 
     StoreStatus status();
 
@@ -152,9 +130,7 @@ public interface GroupStore extends AutoCloseable {
      * false after a failed fsync, because the operating system may then serve data that never
      * reached the device.
      */
-    default boolean isSafeToReopen() {
-        return true;
-    }
+    boolean isSafeToReopen();
 
     /**
      * Writes a consistent snapshot to a new directory while reads and writes continue. The
@@ -169,9 +145,7 @@ public interface GroupStore extends AutoCloseable {
      * Makes the applied log available in a new directory for a {@link SnapshotAssembly}, with hard
      * links where possible. It verifies nothing, and omits the files that it cannot read. Blocks.
      */
-    default void linkLog(Path directory) {
-        // The default store offers nothing for reuse.
-    }
+    void linkLog(Path directory);
 
     /**
      * Writes a self-contained backup to an empty or new directory while reads and writes continue.
@@ -190,43 +164,30 @@ public interface GroupStore extends AutoCloseable {
      *
      * @param base directory of an earlier backup of this store
      */
-    default BackupSummary backup(
-            Path directory, Path base, BackupOrigin origin, BackupProgress progress) {
-        return backup(directory, origin, progress);
-    }
+    BackupSummary backup(Path directory, Path base, BackupOrigin origin, BackupProgress progress);
 
     /**
      * Passes the files of a backup to a sink, without writing them to a directory first. Otherwise
      * behaves like {@link #backup(Path, BackupOrigin, BackupProgress)}.
      */
-    default BackupSink.Result backup(
-            BackupSink sink, BackupOrigin origin, BackupProgress progress) {
-        throw new WaystationException(
-                WaystationException.Category.ERROR, "This store does not support cluster backups");
-    }
+    BackupSink.Result backup(BackupSink sink, BackupOrigin origin, BackupProgress progress);
 
     /** Starts a scrub, which verifies the checksums of all data that is currently stored. */
-    default StoreScrub scrub() {
-        return () -> StoreScrub.DONE;
-    }
+    StoreScrub scrub();
 
     /**
      * Returns the corruption that any operation has found in this store. The finding persists
      * across restarts, until a complete {@linkplain #scrub scrub} finds no corruption. Does not
      * block.
      */
-    default Optional<StoreDamage> damage() {
-        return Optional.empty();
-    }
+    Optional<StoreDamage> damage();
 
     /**
      * Cancels checksum verification, so that closing the store need not wait for it. Running and
      * future snapshots, backups and scrubs fail with {@code RETRY} instead of verifying more data.
      * Does not block.
      */
-    default void cancelVerification() {
-        // The default store verifies nothing, so there is nothing to cancel.
-    }
+    void cancelVerification();
 
     /** Flushes and closes the store. */
     @Override

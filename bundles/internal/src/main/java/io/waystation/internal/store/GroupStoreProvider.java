@@ -23,42 +23,24 @@ public interface GroupStoreProvider {
 
     /**
      * Opens a store whose log fsyncs before it reports an append as durable, regardless of the
-     * node's flush setting. A provider must override this method if {@link #open} can return a
-     * store that does not fsync.
+     * node's flush setting.
      */
-    default GroupStore openWithFsync(GroupName group, Path directory) {
-        return open(group, directory);
-    }
+    GroupStore openWithFsync(GroupName group, Path directory);
 
     /** Opens the log of a snapshot for reading. Blocks. */
-    default SnapshotLog readSnapshot(Path directory) {
-        throw new UnsupportedOperationException("readSnapshot");
-    }
+    SnapshotLog readSnapshot(Path directory);
 
     /**
      * Starts building the source's snapshot in a directory from local files. Returns empty if none
      * of their records is proven to be in the source. Blocks.
-     */
-    default Optional<SnapshotAssembly> assemble(
-            Path directory,
-            SnapshotAssembly.Reusable local,
-            SnapshotLog source,
-            SnapshotAssembly.Numbering numbering) {
-        return Optional.empty();
-    }
-
-    /**
-     * Starts an assembly like the method above, with a proof that lets it reuse more.
      *
      * @param provenPosition the position up to which the lineages prove the local log equal to the
      *     source, which may no longer have a record to compare; 0 if they prove nothing
      */
-    default Optional<SnapshotAssembly> assemble(
+    Optional<SnapshotAssembly> assemble(
             Path directory,
             SnapshotAssembly.Reusable local,
             long provenPosition,
             SnapshotLog source,
-            SnapshotAssembly.Numbering numbering) {
-        return assemble(directory, local, source, numbering);
-    }
+            SnapshotAssembly.Numbering numbering);
 }

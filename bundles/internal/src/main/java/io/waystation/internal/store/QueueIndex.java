@@ -81,9 +81,7 @@ public interface QueueIndex {
      * Returns false while {@link #bytesFrom} is only a lower bound, because older messages are
      * still being counted in the background. Does not block.
      */
-    default boolean isMeasured() {
-        return true;
-    }
+    boolean isMeasured();
 
     /** Returns what {@link #minOffset} would be after trimming the log to a position. */
     default long offsetFrom(long position) {

@@ -71,9 +71,7 @@ public interface SnapshotLog extends AutoCloseable {
      * Returns the untrimmed part of the log before the extent's start, as adjacent ranges of about
      * one segment each. They hold the live entries, but no frames.
      */
-    default List<Range> reclaimed() {
-        return List.of();
-    }
+    List<Range> reclaimed();
 
     /**
      * Reads what remains of the records that end in {@code (from, to]}, within one {@linkplain
@@ -81,14 +79,10 @@ public interface SnapshotLog extends AutoCloseable {
      *
      * @param bytesMax the size limit, as for {@link #read}
      */
-    default Batch readReclaimed(long from, long to, int bytesMax) {
-        throw new UnsupportedOperationException("readReclaimed");
-    }
+    Batch readReclaimed(long from, long to, int bytesMax);
 
     /** Returns a value of the snapshot's state table; empty if there is none or it is unknown. */
-    default Optional<ByteBuffer> state(byte[] key) {
-        return Optional.empty();
-    }
+    Optional<ByteBuffer> state(byte[] key);
 
     @Override
     void close();

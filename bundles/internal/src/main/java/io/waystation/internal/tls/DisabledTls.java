@@ -1,5 +1,6 @@
 package io.waystation.internal.tls;
 
+import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -40,4 +41,12 @@ enum DisabledTls implements NodeTls {
     public TlsAdmin admin() {
         throw TlsErrors.of("This transport does not support TLS");
     }
+
+    @Override
+    public List<X509Certificate> trusted() {
+        return List.of();
+    }
+
+    @Override
+    public void reportRoutes(Supplier<RouteEncryption> source) {}
 }

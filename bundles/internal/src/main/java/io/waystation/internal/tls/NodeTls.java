@@ -36,9 +36,7 @@ public interface NodeTls {
     SSLContext context();
 
     /** Returns the certificates that this node trusts when it connects to another node. */
-    default List<X509Certificate> trusted() {
-        return List.of();
-    }
+    List<X509Certificate> trusted();
 
     /**
      * Returns the node's private key and certificate chain; empty if TLS is disabled and no
@@ -60,7 +58,7 @@ public interface NodeTls {
     /**
      * Sets the source of the route exchange's state in the TLS status. The source must not block.
      */
-    default void reportRoutes(Supplier<RouteEncryption> source) {}
+    void reportRoutes(Supplier<RouteEncryption> source);
 
     /** Returns the interface for administering TLS. */
     TlsAdmin admin();

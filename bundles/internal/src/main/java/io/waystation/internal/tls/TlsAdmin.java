@@ -46,9 +46,7 @@ public interface TlsAdmin {
      * Returns, in PEM format, the certificates with which another site verifies this cluster's
      * nodes. The text is empty while TLS is disabled. Does not block.
      */
-    default String issuers() {
-        return "";
-    }
+    String issuers();
 
     /**
      * Makes this node and its command line trust the brokers of the other disaster-recovery site.
@@ -56,15 +54,13 @@ public interface TlsAdmin {
      *
      * @param issuers that site's {@link #issuers}; empty to trust no other site
      */
-    default void trustOtherSite(String issuers) {}
+    void trustOtherSite(String issuers);
 
     /**
      * Returns the cluster's TLS mode and CA for a backup, including the CA's private key. The text
      * is empty if the cluster has no CA.
      */
-    default String exportState() {
-        return "";
-    }
+    String exportState();
 
     /**
      * Returns the TLS mode that applies after a restore has installed an exported state. It is
@@ -72,19 +68,15 @@ public interface TlsAdmin {
      * state, because the export is empty or has this cluster's CA or one that it was rotated from.
      * Changes nothing.
      */
-    default Optional<TlsPolicy> modeAfterRestore(String exported) {
-        return Optional.empty();
-    }
+    Optional<TlsPolicy> modeAfterRestore(String exported);
 
     /**
      * Writes an exported state for a restore, with the mode of {@link #modeAfterRestore}. It takes
      * effect once the files in {@code directory} have replaced those in the stopped node's data
      * directory.
      */
-    default void stageRestore(String exported, Path directory) {}
+    void stageRestore(String exported, Path directory);
 
     /** Returns the certificates of each connected node with their issuers, by node. */
-    default Map<String, List<X509Certificate>> certificates() {
-        return Map.of();
-    }
+    Map<String, List<X509Certificate>> certificates();
 }

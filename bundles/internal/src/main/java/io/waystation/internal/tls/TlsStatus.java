@@ -31,11 +31,5 @@ public record TlsStatus(
             String mode,
             List<CertificateInfo> certificates,
             String problem,
-            String routeExchange) {
-        /** Creates the status of a node whose route exchange is unknown. */
-        public NodeCertificates(
-                String node, String mode, List<CertificateInfo> certificates, String problem) {
-            this(node, mode, certificates, problem, RouteEncryption.UNKNOWN.label());
-        }
-    }
+            String routeExchange) {}
 }

@@ -27,19 +27,13 @@ public interface NodeTransport {
     Set<NodeId> nodes();
 
     /** Returns a node's {@code host:port}, or an empty string if it is unknown. */
-    default String address(NodeId node) {
-        return "";
-    }
+    String address(NodeId node);
 
     /** Returns how often a node has been replaced by another machine. Non-blocking. */
-    default int generation(NodeId node) {
-        return 0;
-    }
+    int generation(NodeId node);
 
-    /** Returns whether this node has a connection to another. The default has none. */
-    default boolean isConnected(NodeId node) {
-        return false;
-    }
+    /** Returns whether this node has a connection to another. */
+    boolean isConnected(NodeId node);
 
     /**
      * Opens this node's end of a channel. Messages for a channel that is not open are dropped.
@@ -51,59 +45,42 @@ public interface NodeTransport {
 
     /**
      * Like {@link #open}, for a channel that carries secrets. Even without TLS, its messages are
-     * encrypted for each node whose release supports feature level 3. The default is for transports
-     * that use no network.
+     * encrypted for each node whose release supports feature level 3.
      */
-    default NodeChannel openConfidential(String name, ChannelListener listener) {
-        return open(name, listener);
-    }
+    NodeChannel openConfidential(String name, ChannelListener listener);
 
     /** Returns the active feature level and the id of this node's cluster. */
-    default ClusterFeatures features() {
-        return ClusterFeatures.latest();
-    }
+    ClusterFeatures features();
 
     /**
      * Returns the clock for timers and expiry. In a cluster of three or more nodes, its wall time
      * follows the majority if this machine's clock is wrong.
      */
-    default NodeClock clock() {
-        return NodeClock.machine();
-    }
+    NodeClock clock();
 
     /**
      * Returns {@code cluster.failureDetectionMs}: how long a master may be silent before it is
      * replaced. It changes at run time, and is the default until the controller has responded, so
      * safety must not depend on it. Non-blocking.
      */
-    default int failureDetectionMs() {
-        return DEFAULT_FAILURE_DETECTION_MS;
-    }
+    int failureDetectionMs();
 
     /** Returns the means to change the cluster secret, or empty if this transport has no port. */
-    default Optional<ClusterSecret> secret() {
-        return Optional.empty();
-    }
+    Optional<ClusterSecret> secret();
 
     /**
      * Returns the cluster secrets that a peer may prove, starting with the one that this node
      * proves. There are several only during a rotation. An empty string stands for no secret.
      * Non-blocking.
      */
-    default List<String> acceptedSecrets() {
-        return List.of("");
-    }
+    List<String> acceptedSecrets();
 
     /** Returns this node's TLS service. */
-    default NodeTls tls() {
-        return NodeTls.disabled();
-    }
+    NodeTls tls();
 
     /**
      * Returns whether this node has refused an authenticated peer because it belongs to the given
      * other cluster. Only the latest refusal of each peer counts. Non-blocking.
      */
-    default boolean hasRefusedCluster(ClusterId other) {
-        return false;
-    }
+    boolean hasRefusedCluster(ClusterId other);
 }

@@ -22,8 +22,8 @@ public interface PeerDirectory {
      *
      * @param clusterId the id in the controller's topology; empty if it has none yet
      */
-    default void followController(String clusterId) {}
+    void followController(String clusterId);
 
     /** Sets the value of {@link NodeTransport#failureDetectionMs}. */
-    default void setFailureDetectionMs(int timeMs) {}
+    void setFailureDetectionMs(int timeMs);
 }

@@ -38,7 +38,5 @@ public interface NodeEnvironment {
     }
 
     /** Returns the active feature level and the id of this node's cluster. */
-    default ClusterFeatures features() {
-        return ClusterFeatures.latest();
-    }
+    ClusterFeatures features();
 }

@@ -34,9 +34,7 @@ public interface SerialExecutor extends AutoCloseable {
      * Returns the stack of the executor's own thread, innermost call first, or an empty list if it
      * has no such thread. It may block while that thread waits for the disk.
      */
-    default List<StackTraceElement> stackTrace() {
-        return List.of();
-    }
+    List<StackTraceElement> stackTrace();
 
     /**
      * Closes the executor: rejects new tasks, cancels delayed tasks and waits for the queued tasks

@@ -17,8 +17,8 @@ import java.util.stream.LongStream;
  * read. Methods may block on disk I/O. After a {@code FATAL} error the disk state is unknown and
  * the replica must stop.
  *
- * <p>Frames that have been applied to the
- * store are committed, and suffix truncation never removes them.
+ * <p>Frames that have been applied to the store are committed, and suffix truncation never removes
+ * them.
  */
 @ProviderType
 public interface MessageLog {
@@ -59,9 +59,7 @@ public interface MessageLog {
      * it is unknown. {@link #truncateSuffix} cannot truncate the log below this index. After a
      * crash, it can be higher than the store's own applied index.
      */
-    default long appliedIndex() {
-        return 0;
-    }
+    long appliedIndex();
 
     /** Deletes all frames after {@code lastIndexKept}, atomically and durably. */
     void truncateSuffix(long lastIndexKept);

@@ -18,30 +18,6 @@ import java.util.function.Consumer;
 @ProviderType
 public interface Mastership {
 
-    /** A no-op implementation for a group without a controller. It never delivers a decision. */
-    Mastership NONE =
-            new Mastership() {
-                @Override
-                public void join(LogEnd end, Consumer<GroupDecision> decisions) {
-                    // There is no controller to register with.
-                }
-
-                @Override
-                public void alterInSync(GroupDecision expected, Set<NodeId> inSync) {
-                    // There is no controller to change the in-sync set.
-                }
-
-                @Override
-                public long leaseUntilNs(Term term) {
-                    return Long.MIN_VALUE;
-                }
-
-                @Override
-                public void leave() {
-                    // There is no controller to deregister from.
-                }
-            };
-
     /**
      * Registers this replica with the controller and subscribes to its decisions. Call it once each
      * time the replica starts. The controller elects only among replicas that have joined.
@@ -64,17 +40,13 @@ public interface Mastership {
      * or after a timeout. Call this method with false before {@link #join}. A replica that never
      * calls it counts as verified.
      */
-    default void setVerified(boolean isVerified) {
-        // The default implementation has no controller to notify.
-    }
+    void setVerified(boolean isVerified);
 
     /**
      * Subscribes to the desired state of a group whose replicas elect their master themselves. Such
      * a replica calls this method instead of {@link #join}, once each time it starts.
      */
-    default void takeOrders(SelfElectedReplica replica) {
-        // The default implementation has no controller that supplies a desired state.
-    }
+    void takeOrders(SelfElectedReplica replica);
 
     /**
      * Asks the controller to change the in-sync set, provided that its current decision is still
@@ -100,9 +72,7 @@ public interface Mastership {
      * limit applies only once a majority of the controller's voters knows it. The controller uses
      * the limit to estimate the data loss of an unclean election. Do not cache the result.
      */
-    default boolean covers(Term term, long position) {
-        return true;
-    }
+    boolean covers(Term term, long position);
 
     /**
      * Starts transferring the master role to an in-sync replica. A new {@link GroupDecision}
@@ -112,17 +82,13 @@ public interface Mastership {
      *
      * @return false if the controller elects this group's master and this replica is not the master
      */
-    default boolean handOver() {
-        return false;
-    }
+    boolean handOver();
 
     /**
      * Like {@link #handOver}, for a master that keeps running and has chosen its successor. If that
      * replica is drained, another in-sync replica takes over.
      */
-    default void handOverTo(NodeId successor) {
-        boolean _ = handOver();
-    }
+    void handOverTo(NodeId successor);
 
     /**
      * Like {@link #handOver}, for a master that does not serve its clients. The election history
@@ -131,26 +97,20 @@ public interface Mastership {
      * @param candidates in-sync replicas, of which the first that is not drained is chosen. Without
      *     one, the call has no effect
      */
-    default void resign(List<NodeId> candidates, MasterFault fault) {
-        // The default implementation has no controller to notify.
-    }
+    void resign(List<NodeId> candidates, MasterFault fault);
 
     /**
      * Returns whether a peer's disk is so much slower than this node's that the peer should be
      * outside the in-sync set, if the group can spare it.
      */
-    default boolean isSlow(NodeId peer) {
-        return false;
-    }
+    boolean isSlow(NodeId peer);
 
     /**
      * Returns whether this master has just requested a hand-over. Writes should wait during that
      * time, because the successor might not receive records that are appended now. The result is
      * true for at most 1.5 s at a time.
      */
-    default boolean isHandingOver() {
-        return false;
-    }
+    boolean isHandingOver();
 
     /**
      * Sets the test for writes that are proposed but not committed, for which a planned hand-over
@@ -158,9 +118,7 @@ public interface Mastership {
      *
      * @param areInFlight must be thread-safe and must not block
      */
-    default void watchWrites(BooleanSupplier areInFlight) {
-        // The default implementation never hands over.
-    }
+    void watchWrites(BooleanSupplier areInFlight);
 
     /**
      * Pauses new writes in a group that elects its own master, and starts a leadership transfer
@@ -168,9 +126,7 @@ public interface Mastership {
      *
      * @param transfer runs on any thread and must not block; dropped if another transfer is waiting
      */
-    default void drainWrites(Runnable transfer) {
-        transfer.run();
-    }
+    void drainWrites(Runnable transfer);
 
     /**
      * Starts transferring the master role to an in-sync replica whose log is ahead of this master's
@@ -180,57 +136,43 @@ public interface Mastership {
      * @param common the last frame that both logs have; this master's log must have no record after
      *     it
      */
-    default void yieldTo(GroupDecision expected, NodeId successor, LogEnd common) {
-        // The default implementation has no controller to notify.
-    }
+    void yieldTo(GroupDecision expected, NodeId successor, LogEnd common);
 
     /**
      * Asks the controller to switch the group to the next replication strategy. The master calls
      * this after the current strategy has written its final frame. The request is retried until the
      * controller announces a new {@link Era}.
      */
-    default void changeStrategy(NextEra next) {
-        // The default implementation has no controller to notify.
-    }
+    void changeStrategy(NextEra next);
 
     /**
      * Records in the controller's election history that this master has started to accept messages.
      */
-    default void serves(Term term) {
-        // The default implementation keeps no election history.
-    }
+    void serves(Term term);
 
     /**
      * Notes that another replica has taken over from this one as master of the given term, so that
      * the election history can say why.
      */
-    default void succeeded(Term term) {
-        // The default implementation keeps no election history.
-    }
+    void succeeded(Term term);
 
     /**
      * Replaces some of the options that the replica reports where the configuration document sets
      * none. An empty value removes an option.
      */
-    default void updateOwnOptions(Map<String, String> changed) {
-        // The default implementation reports no options.
-    }
+    void updateOwnOptions(Map<String, String> changed);
 
     /**
      * Records in the controller's election history that a term began because this disaster-recovery
      * mirror was seeded, and not because its master failed.
      */
-    default void seeded(Term term) {
-        // The default implementation keeps no election history.
-    }
+    void seeded(Term term);
 
     /**
      * Records in the controller's election history how many messages this replica truncated from
      * its log in order to follow the master of the given term.
      */
-    default void cutOff(Term term, long messages) {
-        // The default implementation keeps no election history.
-    }
+    void cutOff(Term term, long messages);
 
     /**
      * Disconnects this replica from the controller. No further requests are sent and no further

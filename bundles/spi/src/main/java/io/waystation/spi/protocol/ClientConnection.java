@@ -77,16 +77,11 @@ public interface ClientConnection {
      * @throws ProtocolException {@code UNAUTHENTICATED}; {@code INVALID} for a second call; {@code
      *     UNAVAILABLE} if the connection is closed
      */
-    default QueueConnection queues(
-            QueueLogin login, @Nullable RequestSignature signature, QueueListener listener) {
-        throw new ProtocolException(
-                ProtocolException.Reason.UNAVAILABLE, "this connection offers no queues");
-    }
+    QueueConnection queues(
+            QueueLogin login, @Nullable RequestSignature signature, QueueListener listener);
 
     /** Returns what a login needs now, for protocols in which the server offers mechanisms. */
-    default Authentication authentication() {
-        return Authentication.SIGNATURE;
-    }
+    Authentication authentication();
 
     /**
      * Names the client library and its version, such as {@code JAVA 5.2.2}, for the list of
@@ -116,12 +111,8 @@ public interface ClientConnection {
      * Returns whether a client's namespace is part of the names of its topics and groups. The
      * answer can change, so ask for each request.
      */
-    default boolean separatesNamespaces() {
-        return true;
-    }
+    boolean separatesNamespaces();
 
     /** Returns whether the node knows of a broker group that has a master. It needs no session. */
-    default boolean reachesMaster() {
-        return false;
-    }
+    boolean reachesMaster();
 }

@@ -78,7 +78,5 @@ public interface ReplicaListener {
      * Returns the interface through which the strategy raises alarms. They are cleared when the
      * replica is closed.
      */
-    default ReplicaAlarms alarms() {
-        return ReplicaAlarms.NONE;
-    }
+    ReplicaAlarms alarms();
 }

@@ -1,7 +1,5 @@
 package io.waystation.spi.replication;
 
-import io.waystation.spi.WaystationException;
-import io.waystation.spi.WaystationException.Category;
 import io.waystation.spi.mastership.Mastership;
 
 /**
@@ -16,17 +14,6 @@ public record ReplicaPorts(
         ReplicaTransport transport,
         Mastership mastership,
         Quarantine quarantine) {
-
-    /** The services of a standalone group, which has no peers and no controller. */
-    public static final ReplicaPorts ALONE =
-            new ReplicaPorts(
-                    GroupOptions.DEFAULT,
-                    (to, message) -> false,
-                    Mastership.NONE,
-                    (term, tail) -> {
-                        throw new WaystationException(
-                                Category.ERROR, "A single-replica group cannot follow another log");
-                    });
 
     /** Returns a copy with another controller interface. */
     public ReplicaPorts with(Mastership other) {

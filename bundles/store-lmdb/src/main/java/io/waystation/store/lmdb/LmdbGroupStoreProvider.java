@@ -51,15 +51,6 @@ public final class LmdbGroupStoreProvider implements GroupStoreProvider {
     public Optional<SnapshotAssembly> assemble(
             Path directory,
             SnapshotAssembly.Reusable local,
-            SnapshotLog source,
-            SnapshotAssembly.Numbering numbering) {
-        return assemble(directory, local, 0, source, numbering);
-    }
-
-    @Override
-    public Optional<SnapshotAssembly> assemble(
-            Path directory,
-            SnapshotAssembly.Reusable local,
             long provenPosition,
             SnapshotLog source,
             SnapshotAssembly.Numbering numbering) {

@@ -36,7 +36,7 @@ final class BackupTest {
     private static final String TEXT = "a message of the backup ".repeat(30);
     private static final BackupOrigin ORIGIN =
             new BackupOrigin(
-                    new NodeId("node-7"), new GroupName("g"), "single", 1_700_000_000_123L);
+                    new NodeId("node-7"), new GroupName("g"), "single", 1_700_000_000_123L, true);
 
     @TempDir Path directory;
 

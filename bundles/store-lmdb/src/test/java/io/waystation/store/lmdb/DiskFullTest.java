@@ -143,7 +143,7 @@ final class DiskFullTest {
         // The journal takes up to half of the remaining space.
         Files.write(disk.resolve("ballast"), new byte[24 << 20]);
         try (GroupStore store = open(SMALL_SEGMENT_BYTES, 1000)) {
-            store.startReclaiming(Reclaiming.PINS);
+            store.startReclaiming(Reclaiming.PINS, List.of());
             int unread = 300;
             for (int next = 0; next < unread; next += 10) {
                 long before = store.appliedPosition();
@@ -160,7 +160,7 @@ final class DiskFullTest {
     @Test
     void flushesUseTheHeadroomToReachADeletion() throws IOException {
         try (GroupStore store = open(SMALL_SEGMENT_BYTES)) {
-            store.startReclaiming(Reclaiming.PINS);
+            store.startReclaiming(Reclaiming.PINS, List.of());
             appendBesideConsumed(store, 0, 10, 1);
             append(store, new StoreFeeder(store), 10, 4000);
             await(() -> store.status().storedPosition() == store.appliedPosition());
@@ -207,7 +207,7 @@ final class DiskFullTest {
             await(() -> store.status().storedPosition() == store.status().appliedPosition());
             Path spare = Files.write(disk.resolve("spare"), new byte[SMALL_SEGMENT_BYTES]);
             fill(disk.resolve("ballast"));
-            store.startReclaiming(Reclaiming.PINS);
+            store.startReclaiming(Reclaiming.PINS, List.of());
             await(() ->
                     String.valueOf(store.reclaimStatus().problem()).contains("free disk space"));
             check(store, unread);
@@ -228,7 +228,7 @@ final class DiskFullTest {
         resize(256);
         int segmentBytes = 4 << 20;
         try (GroupStore store = open(segmentBytes)) {
-            store.startReclaiming(Reclaiming.PINS);
+            store.startReclaiming(Reclaiming.PINS, List.of());
             appendBesideConsumed(store, 0, 60_000, 1);
             await(() -> store.status().storedPosition() == store.status().appliedPosition());
             double limit = 1.5 * store.queue(QUEUE).bytesFrom(0) + 3 * segmentBytes;
@@ -245,7 +245,7 @@ final class DiskFullTest {
         try (GroupStore store =
                 LmdbGroupStore.open(
                         new GroupName("full"), disk.resolve("group"), StoreSettings.of(Map.of()))) {
-            store.startReclaiming(Reclaiming.PINS);
+            store.startReclaiming(Reclaiming.PINS, List.of());
             for (int unread = 0; unread < 16_000; unread += 100) {
                 // The broker likewise admits no message while the disk is at its reserve.
                 Reclaiming.await(

@@ -148,7 +148,7 @@ final class KillTest {
             GroupStore store = open(Path.of(arguments[0]), arguments[1]);
             applyRemaining(store);
             StoreFeeder feed = new StoreFeeder(store);
-            store.startReclaiming(Reclaiming.PINS);
+            store.startReclaiming(Reclaiming.PINS, List.of());
             Reclaiming.await(
                     store,
                     () -> {

@@ -134,7 +134,7 @@ final class PageDamageTest {
         try (GroupStore store = open()) {
             assertEquals(0, unreadable(store));
             zero(sealed, middleLeaf(sealed));
-            BackupOrigin origin = new BackupOrigin(new NodeId("n1"), GROUP, "single", 0);
+            BackupOrigin origin = new BackupOrigin(new NodeId("n1"), GROUP, "single", 0, true);
             assertThrows(
                     StoreDamagedException.class,
                     kind.equals("snapshot")
@@ -147,7 +147,7 @@ final class PageDamageTest {
 
     @Test
     void anIncrementalBackupReplacesADamagedSegmentAsTheErrorAdvises() throws IOException {
-        BackupOrigin origin = new BackupOrigin(new NodeId("n1"), GROUP, "single", 0);
+        BackupOrigin origin = new BackupOrigin(new NodeId("n1"), GROUP, "single", 0, true);
         BackupProgress ignored = (bytes, total) -> {};
         Path base = directory.resolve("base");
         Path target = directory.resolve("copy");

@@ -96,7 +96,7 @@ final class PowerCutWriter {
                 writer.writeEvent("resetted");
             }
             writer.writeEvent("open " + oracle.script().lastIndex());
-            store.startReclaiming(Reclaiming.PINS);
+            store.startReclaiming(Reclaiming.PINS, List.of());
             writer.write(frames / 2);
             writer.writeUntilRewritten();
             if (arguments[5].equals("reset")) {

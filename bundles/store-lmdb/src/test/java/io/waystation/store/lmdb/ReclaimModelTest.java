@@ -73,7 +73,7 @@ final class ReclaimModelTest {
             try (LmdbGroupStore opened = Reclaiming.open(directory.resolve("group"), 10)) {
                 store = opened;
                 feed = new StoreFeeder(store).at(nowMs);
-                store.startReclaiming(Reclaiming.PINS);
+                store.startReclaiming(Reclaiming.PINS, List.of());
                 check(store);
                 trim();
                 stepWhileReading();

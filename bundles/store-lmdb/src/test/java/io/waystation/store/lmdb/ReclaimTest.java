@@ -79,7 +79,7 @@ final class ReclaimTest {
     void remnantsAreMergedAndTheirFilesDeleted() {
         write(12, 300);
         consume();
-        store.startReclaiming(Reclaiming.PINS);
+        store.startReclaiming(Reclaiming.PINS, List.of());
         await(() -> segments().all().length <= 5 && segments().bytesOnDisk() < 4 * SEGMENT_BYTES);
         close();
         assertEquals(segments().all().length, Directories.list(segments().directory()).size());
@@ -97,7 +97,7 @@ final class ReclaimTest {
         store.reclaim(position, Map.of(CONSUMED, Long.MAX_VALUE));
         commitAndSeal();
         SegmentRow kept = Objects.requireNonNull(segments().at(position)).row();
-        store.startReclaiming(Reclaiming.PINS);
+        store.startReclaiming(Reclaiming.PINS, List.of());
         await(() ->
                 store.log().bounds().firstIndex() >= kept.firstIndex()
                         && store.reclaimStatus().pendingBytes() == 0);
@@ -153,7 +153,7 @@ final class ReclaimTest {
         commitAndSeal();
         store.snapshot(directory.resolve("snapshot"));
         consume();
-        store.startReclaiming(Reclaiming.PINS);
+        store.startReclaiming(Reclaiming.PINS, List.of());
         // A disk that is short of space postpones the rewrite of linked files.
         await(() ->
                 store.reclaimStatus().freedBytes() > 0 || store.reclaimStatus().problem() != null);
@@ -175,7 +175,7 @@ final class ReclaimTest {
         assertNotNull(StoreReads.timer(store, timer));
         close();
         open();
-        store.startReclaiming(Reclaiming.PINS);
+        store.startReclaiming(Reclaiming.PINS, List.of());
         await(() -> StoreReads.timer(store, timer) == null);
     }
 
@@ -207,7 +207,7 @@ final class ReclaimTest {
         Path file = segments().all()[0].file();
         flipLastBit(file, "unread 1 ".getBytes(StandardCharsets.UTF_8));
         open();
-        store.startReclaiming(Reclaiming.PINS);
+        store.startReclaiming(Reclaiming.PINS, List.of());
         await(() -> store.reclaimStatus().problem() != null && segments().all()[1].isSparse());
         assertTrue(store.damage().isPresent());
         assertEquals(file, segments().all()[0].file());
@@ -223,7 +223,7 @@ final class ReclaimTest {
         close();
         flipLastBit(directory.resolve("group/state/data.mdb"), Reclaiming.pin(timer));
         open();
-        store.startReclaiming(Reclaiming.PINS);
+        store.startReclaiming(Reclaiming.PINS, List.of());
         await(() -> store.damage().isPresent() || segments().all()[0].isSparse());
         assertNotNull(StoreReads.timer(store, timer));
     }
@@ -262,7 +262,7 @@ final class ReclaimTest {
         state.replaceSegments(rows, state.meta());
         state.close();
         open();
-        store.startReclaiming(Reclaiming.PINS);
+        store.startReclaiming(Reclaiming.PINS, List.of());
         await(() -> store.damage().isPresent());
         assertFalse(segments().all()[0].isSparse());
     }
@@ -349,12 +349,12 @@ final class ReclaimTest {
     }
 
     private void rewriteFirst() {
-        store.startReclaiming(Reclaiming.PINS);
+        store.startReclaiming(Reclaiming.PINS, List.of());
         await(() -> segments().all()[0].isSparse());
     }
 
     private void rewriteAndMerge() {
-        store.startReclaiming(Reclaiming.PINS);
+        store.startReclaiming(Reclaiming.PINS, List.of());
         await(() -> segments().all()[0].row().revision() > 1);
     }
 

@@ -30,7 +30,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 import java.io.IOException;
-import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -97,7 +96,7 @@ final class ReclaimedCopiesTest {
 
         void rewrite() {
             Directories.delete(link());
-            store.startReclaiming(Reclaiming.PINS);
+            store.startReclaiming(Reclaiming.PINS, List.of());
             Reclaiming.await(
                     store,
                     () ->
@@ -180,21 +179,20 @@ final class ReclaimedCopiesTest {
     @Test
     void aSourceThatHidesItsReclaimedRangesIsRefused() {
         List.of(source, own).forEach(each -> each.write(16, CONSUMED).consume());
-        UnaryOperator<SnapshotLog> ofEarlierRelease =
+        UnaryOperator<SnapshotLog> hiding =
                 log ->
                         (SnapshotLog)
                                 Proxy.newProxyInstance(
                                         SnapshotLog.class.getClassLoader(),
                                         new Class<?>[] {SnapshotLog.class},
                                         (proxy, method, arguments) ->
-                                                method.isDefault()
-                                                        ? InvocationHandler.invokeDefault(
-                                                                proxy, method, arguments)
+                                                method.getName().equals("reclaimed")
+                                                        ? List.of()
                                                         : method.invoke(log, arguments));
 
         assertFails(
                 "lacks the messages",
-                () -> assemble(own.link(), own.position(), Numbering.LOCAL, ofEarlierRelease));
+                () -> assemble(own.link(), own.position(), Numbering.LOCAL, hiding));
     }
 
     @Test

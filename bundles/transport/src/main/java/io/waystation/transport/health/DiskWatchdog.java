@@ -355,5 +355,20 @@ final class DiskWatchdog implements NodeAlarmSource, ChannelListener, AutoClosea
         public Set<NodeId> successors() {
             return Set.of();
         }
+
+        @Override
+        public Set<NodeId> quorum() {
+            return Set.of();
+        }
+
+        @Override
+        public List<WatchedReplica> replicas() {
+            return List.of();
+        }
+
+        @Override
+        public boolean resignLeadership() {
+            return false;
+        }
     }
 }

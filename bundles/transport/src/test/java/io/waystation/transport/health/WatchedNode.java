@@ -7,7 +7,7 @@ import io.waystation.internal.health.FsyncProgress;
 import io.waystation.internal.health.WatchedReplica;
 import io.waystation.internal.transport.ChannelListener;
 import io.waystation.internal.transport.NodeChannel;
-import io.waystation.internal.transport.NodeTransport;
+import io.waystation.internal.transport.StandaloneTransport;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.alarm.ReplicaAlarm;
@@ -26,13 +26,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
 /** A watchdog with a simulated replica, disk, clock and network. Not thread-safe. */
-final class WatchedNode
-        implements DiskUser,
-                WatchedReplica,
-                ClientPortHealth,
-                NodeTransport,
-                NodeChannel,
-                NodeClock {
+final class WatchedNode extends StandaloneTransport
+        implements DiskUser, WatchedReplica, ClientPortHealth, NodeChannel, NodeClock {
     static final int TIMEOUT_TICKS = 20;
 
     /** The hand-overs that the policy has requested, by the time in milliseconds. */
@@ -67,8 +62,9 @@ final class WatchedNode
     private int probeAge;
 
     WatchedNode(String name, Map<NodeId, WatchedNode> nodes) {
+        super(new NodeId(name));
         this.nodes = nodes;
-        id = new NodeId(name);
+        id = self();
         nodes.put(id, this);
         watchdog =
                 new DiskWatchdog(
@@ -185,11 +181,6 @@ final class WatchedNode
     @Override
     public long monotonicNs() {
         return TimeUnit.MILLISECONDS.toNanos(nowMs);
-    }
-
-    @Override
-    public NodeId self() {
-        return id;
     }
 
     @Override

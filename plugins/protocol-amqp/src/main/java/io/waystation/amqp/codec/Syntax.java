@@ -2,8 +2,8 @@ package io.waystation.amqp.codec;
 
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
-import io.waystation.spi.protocol.queue.QueueException;
-import io.waystation.spi.protocol.queue.QueueException.Reason;
+import io.waystation.spi.protocol.ProtocolException;
+import io.waystation.spi.protocol.ProtocolException.Reason;
 
 import java.nio.charset.StandardCharsets;
 
@@ -50,8 +50,8 @@ final class Syntax {
         return code >= 0xa0;
     }
 
-    static QueueException malformed(String cause) {
-        return new QueueException(Reason.INVALID, "The AMQP data is malformed: " + cause);
+    static ProtocolException malformed(String cause) {
+        return new ProtocolException(Reason.INVALID, "The AMQP data is malformed: " + cause);
     }
 
     private void value(int limit, int depth) {

@@ -1,7 +1,7 @@
 package io.waystation.amqp.codec;
 
 import io.netty.buffer.ByteBuf;
-import io.waystation.spi.protocol.queue.QueueException;
+import io.waystation.spi.protocol.ProtocolException;
 
 import org.jspecify.annotations.Nullable;
 
@@ -11,7 +11,7 @@ import java.util.UUID;
 
 /**
  * A well-formed value in its encoded bytes, which must not change. Methods that expect another type
- * throw a {@link QueueException}. Immutable.
+ * throw a {@link ProtocolException}. Immutable.
  */
 public final class Value {
     /** The value of an absent field. */

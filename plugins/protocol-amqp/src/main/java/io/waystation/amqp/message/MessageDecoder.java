@@ -4,11 +4,11 @@ import io.waystation.amqp.codec.Descriptor;
 import io.waystation.amqp.codec.Value;
 import io.waystation.amqp.codec.ValueWriter;
 import io.waystation.internal.queue.DestinationName;
+import io.waystation.spi.protocol.ProtocolException;
+import io.waystation.spi.protocol.ProtocolException.Reason;
 import io.waystation.spi.protocol.queue.QueueAddress;
 import io.waystation.spi.protocol.queue.QueueAddress.Kind;
 import io.waystation.spi.protocol.queue.QueueBody;
-import io.waystation.spi.protocol.queue.QueueException;
-import io.waystation.spi.protocol.queue.QueueException.Reason;
 import io.waystation.spi.protocol.queue.QueueMessage;
 
 import org.jspecify.annotations.Nullable;
@@ -45,7 +45,7 @@ public final class MessageDecoder {
 
     /**
      * Returns the copies of a message, one for each destination, or throws a {@link
-     * QueueException}.
+     * ProtocolException}.
      *
      * @param target the link's destinations, or null if the message names its own
      */
@@ -65,14 +65,14 @@ public final class MessageDecoder {
         // clients do not depend on it, because they use the prefix that the connection announces.
         DestinationName destination = target != null ? target : address(Names.TO_FIELD, 0);
         if (destination == null) {
-            throw new QueueException(
+            throw new ProtocolException(
                     Reason.DESTINATION_INVALID,
                     "A message to the anonymous relay needs the field 'to'");
         }
         for (String name : Names.REPETITIONS) {
             Object value = annotations.getOrDefault(name, Value.NULL).toSimple();
             if (value != null && !value.toString().matches("0?")) {
-                throw new QueueException(
+                throw new ProtocolException(
                         Reason.UNSUPPORTED,
                         "The annotation "
                                 + name
@@ -147,7 +147,8 @@ public final class MessageDecoder {
             for (int i = 0; i < entries.length; i += 2) {
                 String name = entries[i].text();
                 if (name == null) {
-                    throw new QueueException(Reason.INVALID, "An application property has no name");
+                    throw new ProtocolException(
+                            Reason.INVALID, "An application property has no name");
                 }
                 properties.put(name, entries[i + 1].toSimple());
                 if (!entries[i + 1].isSimple()

@@ -5,11 +5,11 @@ import io.waystation.amqp.codec.Descriptor;
 import io.waystation.amqp.codec.Value;
 import io.waystation.amqp.codec.ValueWriter;
 import io.waystation.internal.queue.DestinationName;
+import io.waystation.spi.protocol.ProtocolException;
+import io.waystation.spi.protocol.ProtocolException.Reason;
 import io.waystation.spi.protocol.queue.QueueAddress;
 import io.waystation.spi.protocol.queue.QueueBody;
 import io.waystation.spi.protocol.queue.QueueDelivery;
-import io.waystation.spi.protocol.queue.QueueException;
-import io.waystation.spi.protocol.queue.QueueException.Reason;
 import io.waystation.spi.protocol.queue.QueueMessage;
 
 import org.jspecify.annotations.Nullable;
@@ -31,7 +31,9 @@ public final class MessageEncoder {
         out = new ValueWriter(HEAD_BYTES + Bodies.sizeOf(message.body()));
     }
 
-    /** Returns the sections in a buffer that has an array, or throws a {@link QueueException}. */
+    /**
+     * Returns the sections in a buffer that has an array, or throws a {@link ProtocolException}.
+     */
     public static ByteBuf encode(QueueDelivery delivery, QueueAddress source, long nowMs) {
         MessageEncoder encoder = new MessageEncoder(delivery.message());
         try {
@@ -44,7 +46,7 @@ public final class MessageEncoder {
                 encoder.restore(original);
             }
         } catch (IllegalArgumentException e) {
-            throw new QueueException(
+            throw new ProtocolException(
                     Reason.INVALID, "AMQP cannot express the message: " + e.getMessage());
         }
         return encoder.out.buffer();

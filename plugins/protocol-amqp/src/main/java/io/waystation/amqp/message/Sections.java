@@ -2,8 +2,8 @@ package io.waystation.amqp.message;
 
 import io.waystation.amqp.codec.Descriptor;
 import io.waystation.amqp.codec.Value;
-import io.waystation.spi.protocol.queue.QueueException;
-import io.waystation.spi.protocol.queue.QueueException.Reason;
+import io.waystation.spi.protocol.ProtocolException;
+import io.waystation.spi.protocol.ProtocolException.Reason;
 
 import org.jspecify.annotations.Nullable;
 
@@ -21,7 +21,7 @@ final class Sections {
     private int bodyStart;
     private int bodyEnd;
 
-    /** Throws a {@link QueueException} if the message is malformed. */
+    /** Throws a {@link ProtocolException} if the message is malformed. */
     Sections(byte[] bytes) {
         this.bytes = bytes;
         for (int position = 0; position < bytes.length; ) {
@@ -30,7 +30,7 @@ final class Sections {
             position = section.end();
         }
         if (bytes.length - (bodyEnd - bodyStart) > HEAD_BYTES_MAX) {
-            throw new QueueException(
+            throw new ProtocolException(
                     Reason.LIMIT_EXCEEDED, "A message may have 256 KiB besides its body");
         }
     }
@@ -87,7 +87,7 @@ final class Sections {
         bodyEnd = section.end();
     }
 
-    private static QueueException malformed(String what) {
-        return new QueueException(Reason.INVALID, "The message has " + what);
+    private static ProtocolException malformed(String what) {
+        return new ProtocolException(Reason.INVALID, "The message has " + what);
     }
 }

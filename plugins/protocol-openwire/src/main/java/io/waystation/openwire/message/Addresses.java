@@ -1,10 +1,10 @@
 package io.waystation.openwire.message;
 
 import io.waystation.internal.queue.DestinationName;
+import io.waystation.spi.protocol.ProtocolException;
+import io.waystation.spi.protocol.ProtocolException.Reason;
 import io.waystation.spi.protocol.queue.QueueAddress;
 import io.waystation.spi.protocol.queue.QueueAddress.Kind;
-import io.waystation.spi.protocol.queue.QueueException;
-import io.waystation.spi.protocol.queue.QueueException.Reason;
 
 import org.apache.activemq.command.ActiveMQDestination;
 import org.apache.activemq.command.ActiveMQQueue;
@@ -36,7 +36,7 @@ public final class Addresses {
     /** Returns the destinations that each get a copy of a sent message. */
     public static List<QueueAddress> targetsOf(@Nullable ActiveMQDestination destination) {
         if (destination == null || destination.getPhysicalName() == null) {
-            throw new QueueException(Reason.DESTINATION_INVALID, "The destination is missing");
+            throw new ProtocolException(Reason.DESTINATION_INVALID, "The destination is missing");
         }
         Kind kind =
                 destination.isTemporary()
@@ -54,7 +54,7 @@ public final class Addresses {
                 case TEMPORARY_TOPIC -> new ActiveMQTempTopic(address.name());
             };
         } catch (IllegalArgumentException e) {
-            throw new QueueException(
+            throw new ProtocolException(
                     Reason.DESTINATION_INVALID,
                     "OpenWire cannot name the destination " + address.name());
         }

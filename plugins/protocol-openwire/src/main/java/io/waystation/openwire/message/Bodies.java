@@ -1,10 +1,10 @@
 package io.waystation.openwire.message;
 
 import io.waystation.openwire.codec.Primitives;
+import io.waystation.spi.protocol.ProtocolException;
+import io.waystation.spi.protocol.ProtocolException.Reason;
 import io.waystation.spi.protocol.queue.QueueAddress;
 import io.waystation.spi.protocol.queue.QueueBody;
-import io.waystation.spi.protocol.queue.QueueException;
-import io.waystation.spi.protocol.queue.QueueException.Reason;
 import io.waystation.spi.protocol.queue.QueueMessage;
 
 import org.apache.activemq.command.ActiveMQBytesMessage;
@@ -214,7 +214,8 @@ final class Bodies {
                     new QueueBody.Values(Primitives.stream(in));
             case CommandTypes.ACTIVEMQ_OBJECT_MESSAGE -> new QueueBody.Serialized(content);
             default ->
-                    throw new QueueException(Reason.UNSUPPORTED, "Blob messages are not supported");
+                    throw new ProtocolException(
+                            Reason.UNSUPPORTED, "Blob messages are not supported");
         };
     }
 
@@ -227,7 +228,7 @@ final class Bodies {
         try (InputStream inflater = deflated.open()) {
             byte[] inflated = inflater.readNBytes(deflated.bytesMax);
             if (inflated.length > QueueMessage.BODY_BYTES_MAX) {
-                throw new QueueException(
+                throw new ProtocolException(
                         Reason.LIMIT_EXCEEDED,
                         "The decompressed body exceeds " + QueueMessage.BODY_BYTES_MAX + " bytes");
             }

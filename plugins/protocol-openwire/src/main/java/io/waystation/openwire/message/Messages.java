@@ -1,11 +1,11 @@
 package io.waystation.openwire.message;
 
 import io.waystation.openwire.codec.Primitives;
+import io.waystation.spi.protocol.ProtocolException;
+import io.waystation.spi.protocol.ProtocolException.Reason;
 import io.waystation.spi.protocol.queue.QueueAddress;
 import io.waystation.spi.protocol.queue.QueueAddress.Kind;
 import io.waystation.spi.protocol.queue.QueueDelivery;
-import io.waystation.spi.protocol.queue.QueueException;
-import io.waystation.spi.protocol.queue.QueueException.Reason;
 import io.waystation.spi.protocol.queue.QueueMessage;
 
 import org.apache.activemq.command.ActiveMQMessage;
@@ -80,10 +80,10 @@ public final class Messages {
             }
             return copies;
         } catch (Primitives.NestedValueException e) {
-            throw new QueueException(
+            throw new ProtocolException(
                     Reason.UNSUPPORTED, "Maps and lists are not supported as properties");
         } catch (IOException | IllegalArgumentException | BufferUnderflowException e) {
-            throw new QueueException(
+            throw new ProtocolException(
                     Reason.INVALID,
                     "The message is malformed: "
                             + Objects.requireNonNullElse(e.getMessage(), "it is truncated"));
@@ -121,7 +121,7 @@ public final class Messages {
             setProperties(message, stored.properties());
             return message;
         } catch (IOException e) {
-            throw new QueueException(
+            throw new ProtocolException(
                     Reason.INVALID, "OpenWire cannot express the message: " + e.getMessage());
         }
     }

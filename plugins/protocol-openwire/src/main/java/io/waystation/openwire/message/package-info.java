@@ -1,6 +1,6 @@
 /**
  * Converts between OpenWire's messages and those of the queue SPI. A message that cannot be
- * converted causes a {@code QueueException}.
+ * converted causes a {@code ProtocolException}.
  */
 @NullMarked
 package io.waystation.openwire.message;

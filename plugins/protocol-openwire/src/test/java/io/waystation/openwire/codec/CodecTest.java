@@ -11,7 +11,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.waystation.openwire.message.Messages;
-import io.waystation.spi.protocol.queue.QueueException;
+import io.waystation.spi.protocol.ProtocolException;
 import io.waystation.spi.protocol.queue.QueueMessage;
 
 import org.apache.activemq.command.ActiveMQBytesMessage;
@@ -84,7 +84,7 @@ class CodecTest {
             long before = THREADS.getCurrentThreadAllocatedBytes();
             try {
                 decodeWhole(frame);
-            } catch (IOException | QueueException expected) {
+            } catch (IOException | ProtocolException expected) {
                 refused++;
             }
             long allocated = THREADS.getCurrentThreadAllocatedBytes() - before;
@@ -132,8 +132,8 @@ class CodecTest {
         message.setContent(new ByteSequence(compressed.toByteArray()));
         message.setCompressed(true);
         assertEquals(
-                QueueException.Reason.LIMIT_EXCEEDED,
-                assertThrows(QueueException.class, () -> Messages.decode(message)).reason());
+                ProtocolException.Reason.LIMIT_EXCEEDED,
+                assertThrows(ProtocolException.class, () -> Messages.decode(message)).reason());
     }
 
     private static List<Command> commands() throws Exception {

@@ -4,12 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.waystation.internal.mastership.NoController;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.Term;
 import io.waystation.spi.mastership.GroupDecision;
 import io.waystation.spi.mastership.LogEnd;
-import io.waystation.spi.mastership.Mastership;
 
 import org.junit.jupiter.api.Test;
 
@@ -66,7 +66,7 @@ class InSyncSetTest {
                 Map.of(A, 1L, B, 2L, C, 3L));
     }
 
-    private final class RecordingMastership implements Mastership {
+    private final class RecordingMastership extends NoController {
         @Override
         public void join(LogEnd end, Consumer<GroupDecision> decisions) {
             throw new AssertionError("joined");

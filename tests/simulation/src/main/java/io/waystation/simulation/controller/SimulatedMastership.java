@@ -8,6 +8,8 @@ import io.waystation.controller.protocol.Message.HeartbeatResponse;
 import io.waystation.controller.protocol.NodeMastership;
 import io.waystation.controller.protocol.NodePorts;
 import io.waystation.internal.mastership.MastershipProvider;
+import io.waystation.internal.mastership.NoController;
+import io.waystation.internal.mastership.Placement;
 import io.waystation.internal.mastership.ReplicaIdentity;
 import io.waystation.simulation.env.DriftingClock;
 import io.waystation.spi.GroupName;
@@ -118,8 +120,14 @@ public final class SimulatedMastership implements MastershipProvider, NodePorts 
         return new Moment(clock.monotonicNs(), clock.bootNs());
     }
 
+    @Override
+    public void reportUnavailable(GroupName group) {}
+
+    @Override
+    public void watch(Consumer<Placement> placements) {}
+
     /** Delegates to the real mastership and records the state that the checkers need. */
-    private final class Replica implements Mastership {
+    private final class Replica extends NoController {
         private final Mastership delegate;
         private @Nullable GroupDecision latest;
         private boolean hasLeft;

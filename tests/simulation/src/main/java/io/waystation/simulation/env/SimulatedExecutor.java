@@ -5,6 +5,7 @@ import io.waystation.spi.env.SerialExecutor;
 
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 
@@ -88,6 +89,11 @@ final class SimulatedExecutor implements SerialExecutor {
         while (!tasks.isEmpty()) {
             run(tasks.remove());
         }
+    }
+
+    @Override
+    public List<StackTraceElement> stackTrace() {
+        return List.of();
     }
 
     /** Closes the executor and discards the queued tasks instead of running them. */

@@ -2,13 +2,17 @@ package io.waystation.simulation.store;
 
 import io.waystation.internal.store.BackupOrigin;
 import io.waystation.internal.store.BackupProgress;
+import io.waystation.internal.store.BackupSink;
 import io.waystation.internal.store.BackupSummary;
 import io.waystation.internal.store.GroupStore;
 import io.waystation.internal.store.MessageFinder;
+import io.waystation.internal.store.PinLists;
 import io.waystation.internal.store.QueueIndex;
 import io.waystation.internal.store.ReclaimStatus;
 import io.waystation.internal.store.StateChanges;
 import io.waystation.internal.store.StateTable;
+import io.waystation.internal.store.StoreDamage;
+import io.waystation.internal.store.StoreScrub;
 import io.waystation.internal.store.StoreStatus;
 import io.waystation.spi.Check;
 import io.waystation.spi.log.BatchRecord;
@@ -20,8 +24,11 @@ import org.jspecify.annotations.Nullable;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 
 /** A store on a simulated disk, valid until it crashes or is closed. Not thread-safe. */
 public final class SimulatedGroupStore implements GroupStore {
@@ -173,6 +180,46 @@ public final class SimulatedGroupStore implements GroupStore {
             disk.isOpen = false;
         }
     }
+
+    @Override
+    public void startReclaiming(List<byte[]> pinPrefixes, List<PinLists> pinLists) {}
+
+    @Override
+    public long visitReclaimed(long fromPosition, Predicate<BatchRecord> visitor) {
+        return 0;
+    }
+
+    @Override
+    public boolean isSafeToReopen() {
+        return true;
+    }
+
+    @Override
+    public void linkLog(Path directory) {}
+
+    @Override
+    public BackupSummary backup(
+            Path directory, Path base, BackupOrigin origin, BackupProgress progress) {
+        return backup(directory, origin, progress);
+    }
+
+    @Override
+    public BackupSink.Result backup(BackupSink sink, BackupOrigin origin, BackupProgress progress) {
+        throw new UnsupportedOperationException("a simulated store has no files to back up");
+    }
+
+    @Override
+    public StoreScrub scrub() {
+        return () -> StoreScrub.DONE;
+    }
+
+    @Override
+    public Optional<StoreDamage> damage() {
+        return Optional.empty();
+    }
+
+    @Override
+    public void cancelVerification() {}
 
     /** Closes the store without flushing, as a crash does. */
     void abandon() {

@@ -126,6 +126,11 @@ final class SimulatedQueueIndex implements QueueIndex {
         return nextOffset();
     }
 
+    @Override
+    public boolean isMeasured() {
+        return true;
+    }
+
     private List<StoredMessage> messages() {
         return tables.queues.getOrDefault(queue, List.of());
     }

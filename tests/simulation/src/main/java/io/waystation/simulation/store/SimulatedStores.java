@@ -1,6 +1,9 @@
 package io.waystation.simulation.store;
 
+import io.waystation.internal.store.GroupStore;
 import io.waystation.internal.store.GroupStoreProvider;
+import io.waystation.internal.store.SnapshotAssembly;
+import io.waystation.internal.store.SnapshotLog;
 import io.waystation.spi.Check;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.Term;
@@ -13,6 +16,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.random.RandomGenerator;
 
 /**
@@ -41,6 +45,26 @@ public final class SimulatedStores implements GroupStoreProvider {
                 new SimulatedGroupStore(disk, behaviour, observer, this::keepSnapshot);
         open.put(directory, store);
         return store;
+    }
+
+    @Override
+    public GroupStore openWithFsync(GroupName group, Path directory) {
+        return open(group, directory);
+    }
+
+    @Override
+    public SnapshotLog readSnapshot(Path directory) {
+        throw new UnsupportedOperationException("readSnapshot");
+    }
+
+    @Override
+    public Optional<SnapshotAssembly> assemble(
+            Path directory,
+            SnapshotAssembly.Reusable local,
+            long provenPosition,
+            SnapshotLog source,
+            SnapshotAssembly.Numbering numbering) {
+        return Optional.empty();
     }
 
     /** Simulates a machine crash, which may lose unsynced data. The open store becomes unusable. */

@@ -1,5 +1,6 @@
 package io.waystation.replication.masterslave;
 
+import io.waystation.internal.mastership.NoController;
 import io.waystation.simulation.env.EventLoop;
 import io.waystation.simulation.env.SimulatedClock;
 import io.waystation.simulation.env.SimulatedEnvironment;
@@ -10,6 +11,7 @@ import io.waystation.spi.NodeId;
 import io.waystation.spi.Term;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
+import io.waystation.spi.alarm.ReplicaAlarms;
 import io.waystation.spi.log.BatchBuilder;
 import io.waystation.spi.log.FrameKind;
 import io.waystation.spi.log.LogFrame;
@@ -17,7 +19,6 @@ import io.waystation.spi.log.MessageLog;
 import io.waystation.spi.mastership.Era;
 import io.waystation.spi.mastership.GroupDecision;
 import io.waystation.spi.mastership.LogEnd;
-import io.waystation.spi.mastership.Mastership;
 import io.waystation.spi.mastership.Reach;
 import io.waystation.spi.replication.GroupOptions;
 import io.waystation.spi.replication.Quarantine;
@@ -43,7 +44,7 @@ import java.util.function.Consumer;
  * Runs one replica, named "a", of a three-member broker group. The test plays the roles of the
  * controller, the other replicas and the broker.
  */
-final class ReplicaFixture implements Mastership, ReplicaListener {
+final class ReplicaFixture extends NoController implements ReplicaListener {
     static final GroupName GROUP = new GroupName("g");
     static final NodeId A = new NodeId("a");
     static final NodeId B = new NodeId("b");
@@ -267,5 +268,10 @@ final class ReplicaFixture implements Mastership, ReplicaListener {
     @Override
     public void onFailure(WaystationException cause) {
         events.add("failed: " + cause.getMessage());
+    }
+
+    @Override
+    public ReplicaAlarms alarms() {
+        return ReplicaAlarms.NONE;
     }
 }

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.waystation.internal.mastership.NoController;
 import io.waystation.simulation.env.EventLoop;
 import io.waystation.simulation.env.SimulatedClock;
 import io.waystation.simulation.env.SimulatedEnvironment;
@@ -13,9 +14,9 @@ import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.Term;
 import io.waystation.spi.WaystationException;
+import io.waystation.spi.alarm.ReplicaAlarms;
 import io.waystation.spi.replication.ReplicaContext;
 import io.waystation.spi.replication.ReplicaListener;
-import io.waystation.spi.replication.ReplicaPorts;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -143,7 +144,7 @@ class ZoneGateTest {
                 environment.executor("g", 100),
                 stores.open(GROUP, Path.of("a")).log(),
                 true,
-                ReplicaPorts.ALONE,
+                NoController.PORTS,
                 new Recorder());
     }
 
@@ -183,6 +184,11 @@ class ZoneGateTest {
         @Override
         public void onFailure(WaystationException cause) {
             throw cause;
+        }
+
+        @Override
+        public ReplicaAlarms alarms() {
+            return ReplicaAlarms.NONE;
         }
     }
 }

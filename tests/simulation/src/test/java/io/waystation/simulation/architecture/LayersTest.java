@@ -238,7 +238,8 @@ class LayersTest {
                     .ignoreDependency(
                             JavaClass.Predicates.resideInAnyPackage("io.waystation.webapp.."),
                             JavaClass.Predicates.resideInAnyPackage(
-                                    "io.waystation.internal.alarm", "io.waystation.spi.alarm",
+                                    "io.waystation.internal.alarm",
+                                    "io.waystation.spi.alarm",
                                     "io.waystation.internal.file",
                                     "io.waystation.spi.text",
                                     "io.waystation.internal.tls",
@@ -347,9 +348,9 @@ class LayersTest {
                                                             .contains(access.getName())));
 
     /**
-     * Files must be replaced through {@code DurableFiles}, not with {@code
-     * Files.move}. The journal is exempt because it has its own file layer for power-cut tests. The
-     * clients are exempt because they run on Java 8 and cannot use that class.
+     * Files must be replaced through {@code DurableFiles}, not with {@code Files.move}. The journal
+     * is exempt because it has its own file layer for power-cut tests. The clients are exempt
+     * because they run on Java 8 and cannot use that class.
      */
     @ArchTest
     static final ArchRule filesAreReplacedThroughDurableFiles =

@@ -95,6 +95,11 @@ final class FailingDisk implements GroupStoreProvider {
         return delegate.assemble(directory, local, provenPosition, source, numbering);
     }
 
+    @Override
+    public GroupStore openWithFsync(GroupName group, Path directory) {
+        return open(group, directory);
+    }
+
     private <T> T intercepted(Class<T> type, Object target) {
         return type.cast(
                 Proxy.newProxyInstance(

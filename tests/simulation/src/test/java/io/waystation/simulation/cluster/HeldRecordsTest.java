@@ -138,7 +138,7 @@ class HeldRecordsTest {
 
             long fork = sites.b.status().committed().position();
             done(authority(sites.b).promote(1));
-            authority(sites.a).observe(2, "", "");
+            authority(sites.a).observe(2, "", "", "");
             done(authority(sites.a).invalidate(sites.b.status().epoch(), fork));
             assertEquals(ResponseCode.PULL_RETRY_IMMEDIATELY, pulled.get(1, TimeUnit.MINUTES));
         }
@@ -179,7 +179,7 @@ class HeldRecordsTest {
                 .map(SiteGroup::authority)
                 .forEach(authority -> {
                     authority.observeFeatureLevel(3);
-                    authority.observe(0, "", "");
+                    authority.observe(0, "", "", "");
                 });
     }
 

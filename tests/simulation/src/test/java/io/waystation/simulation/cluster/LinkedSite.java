@@ -15,7 +15,7 @@ import io.waystation.broker.single.SingleReplicationStrategy;
 import io.waystation.drlink.DrLink;
 import io.waystation.drlink.LinkHost;
 import io.waystation.drlink.LinkOptions;
-import io.waystation.internal.access.AccessRules;
+import io.waystation.internal.access.OpenAccess;
 import io.waystation.internal.env.ThreadEnvironment;
 import io.waystation.internal.log.MessageLimits;
 import io.waystation.internal.route.ClientZones;
@@ -198,7 +198,7 @@ final class LinkedSite implements AutoCloseable {
                                 stores(node),
                                 nameServer.registry(),
                                 new ClientZones("", () -> ZoneNetworks.NONE),
-                                () -> AccessRules.NONE,
+                                new OpenAccess(),
                                 transport,
                                 controller.of(node),
                                 new ThreadEnvironment(

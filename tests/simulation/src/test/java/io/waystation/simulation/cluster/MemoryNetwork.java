@@ -3,6 +3,7 @@ package io.waystation.simulation.cluster;
 import io.waystation.internal.transport.ChannelListener;
 import io.waystation.internal.transport.NodeChannel;
 import io.waystation.internal.transport.NodeTransport;
+import io.waystation.internal.transport.StandaloneTransport;
 import io.waystation.spi.NodeId;
 
 import java.nio.ByteBuffer;
@@ -117,20 +118,16 @@ final class MemoryNetwork implements AutoCloseable {
         thread.shutdown();
     }
 
-    private final class Transport implements NodeTransport {
+    private final class Transport extends StandaloneTransport {
         private final NodeId self;
 
         Transport(NodeId self) {
+            super(self);
             this.self = self;
         }
 
         int networkNumber() {
             return number;
-        }
-
-        @Override
-        public NodeId self() {
-            return self;
         }
 
         @Override

@@ -198,7 +198,7 @@ class RebuiltStoreTest {
                 WaystationException failure =
                         assertThrows(
                                 WaystationException.class,
-                                () -> quarantine.read("g1.damaged-1", _ -> true));
+                                () -> quarantine.read("g1.damaged-1", 0, _ -> true));
                 assertTrue(
                         String.valueOf(failure.getMessage()).contains("unreadable: "),
                         failure::toString);

@@ -15,6 +15,7 @@ import io.waystation.controller.lease.MasterLease;
 import io.waystation.controller.lease.MasterLease.Moment;
 import io.waystation.controller.lease.VoterPromises;
 import io.waystation.internal.mastership.MastershipProvider;
+import io.waystation.internal.mastership.NoController;
 import io.waystation.internal.mastership.ReplicaIdentity;
 import io.waystation.internal.mastership.ReplicaReport;
 import io.waystation.spi.GroupName;
@@ -237,8 +238,16 @@ final class SingleVoterController implements AutoCloseable {
     }
 
     MastershipProvider of(NodeId node) {
-        return (group, identity, logEnd, options) ->
-                new ReplicaSession(group, node, identity, logEnd);
+        return new NoController() {
+            @Override
+            public Mastership open(
+                    GroupName group,
+                    ReplicaIdentity identity,
+                    Supplier<LogEnd> logEnd,
+                    Map<String, String> options) {
+                return new ReplicaSession(group, node, identity, logEnd);
+            }
+        };
     }
 
     /**
@@ -379,7 +388,7 @@ final class SingleVoterController implements AutoCloseable {
      * The controller session of one replica, from the replica's start to its stop. The session's
      * lease and registration state are guarded by its own monitor.
      */
-    private final class ReplicaSession implements Mastership {
+    private final class ReplicaSession extends NoController {
         private final GroupName group;
         private final NodeId node;
         private final ReplicaIdentity identity;

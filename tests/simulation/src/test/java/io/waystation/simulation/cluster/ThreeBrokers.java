@@ -12,7 +12,7 @@ import io.waystation.broker.node.NodeThreads;
 import io.waystation.broker.remoting.BrokerOptions;
 import io.waystation.broker.replica.QuarantineDirectory;
 import io.waystation.broker.replica.QuarantinedTail;
-import io.waystation.internal.access.AccessRules;
+import io.waystation.internal.access.OpenAccess;
 import io.waystation.internal.env.ThreadEnvironment;
 import io.waystation.internal.log.MessageLimits;
 import io.waystation.internal.route.ClientZones;
@@ -178,7 +178,7 @@ final class ThreeBrokers implements AutoCloseable {
                                 disk,
                                 nameServer.registry(),
                                 new ClientZones("", () -> ZoneNetworks.NONE),
-                                () -> AccessRules.NONE,
+                                new OpenAccess(),
                                 transport,
                                 controller.of(node),
                                 new ThreadEnvironment((name, failure) -> failure.printStackTrace()),

@@ -23,13 +23,13 @@ import io.waystation.broker.group.produce.SendCommand;
 import io.waystation.broker.group.retention.RetentionListener;
 import io.waystation.broker.single.SingleReplicationStrategy;
 import io.waystation.internal.env.ThreadEnvironment;
+import io.waystation.internal.mastership.NoController;
 import io.waystation.internal.store.GroupStore;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.Term;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.env.SerialExecutor;
-import io.waystation.spi.replication.ReplicaPorts;
 import io.waystation.store.lmdb.LmdbGroupStoreProvider;
 
 import org.junit.jupiter.api.Test;
@@ -217,7 +217,7 @@ class PendingMessagesScaleTest {
             GroupListeners listeners =
                     new GroupListeners(events, events, events, events, events, events, events);
             engine = new GroupEngine(setup, store, environment, executor, listeners);
-            engine.replication().attach(new SingleReplicationStrategy(), ReplicaPorts.ALONE);
+            engine.replication().attach(new SingleReplicationStrategy(), NoController.PORTS);
             assertTrue(master.await(WAIT_S, TimeUnit.SECONDS));
         }
 

@@ -1,5 +1,6 @@
 package io.waystation.simulation.contract;
 
+import io.waystation.internal.mastership.NoController;
 import io.waystation.simulation.env.EventLoop;
 import io.waystation.simulation.env.SimulatedClock;
 import io.waystation.simulation.env.SimulatedEnvironment;
@@ -9,12 +10,12 @@ import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.Term;
 import io.waystation.spi.WaystationException;
+import io.waystation.spi.alarm.ReplicaAlarms;
 import io.waystation.spi.log.BatchBuilder;
 import io.waystation.spi.log.BatchRecord;
 import io.waystation.spi.log.MessageLog;
 import io.waystation.spi.mastership.GroupDecision;
 import io.waystation.spi.mastership.LogEnd;
-import io.waystation.spi.mastership.Mastership;
 import io.waystation.spi.replication.GroupOptions;
 import io.waystation.spi.replication.Replica;
 import io.waystation.spi.replication.ReplicaContext;
@@ -41,7 +42,8 @@ import java.util.function.Consumer;
  * log. It also acts as the broker, the disk, and a controller that elects the replica when it
  * joins.
  */
-final class StandaloneReplicaFixture implements ReplicaListener, Mastership, DiskBehaviour {
+final class StandaloneReplicaFixture extends NoController
+        implements ReplicaListener, DiskBehaviour {
     private static final NodeId NODE = new NodeId("a");
     private static final GroupName GROUP = new GroupName("g");
     private static final long TIME_STEP_NS = TimeUnit.SECONDS.toNanos(3);
@@ -89,7 +91,7 @@ final class StandaloneReplicaFixture implements ReplicaListener, Mastership, Dis
                                                 1, GroupOptions.BelowMinimum.REFUSE, 1_000),
                                         (to, message) -> false,
                                         this,
-                                        ReplicaPorts.ALONE.quarantine()),
+                                        NoController.PORTS.quarantine()),
                                 this));
         replica.start();
         advanceTime();
@@ -233,5 +235,10 @@ final class StandaloneReplicaFixture implements ReplicaListener, Mastership, Dis
     @Override
     public void onFailure(WaystationException cause) {
         events.add("failed: " + cause.getMessage());
+    }
+
+    @Override
+    public ReplicaAlarms alarms() {
+        return ReplicaAlarms.NONE;
     }
 }

@@ -1,11 +1,14 @@
 package io.waystation.simulation.embedded;
 
 import io.waystation.internal.tls.NodeTls;
+import io.waystation.internal.tls.RouteEncryption;
 import io.waystation.internal.tls.TlsAdmin;
 import io.waystation.internal.tls.TlsFiles;
 import io.waystation.internal.tls.TlsIdentity;
 import io.waystation.internal.transport.NodeTransport;
 
+import java.security.cert.X509Certificate;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -55,4 +58,12 @@ public record BorrowedTls(Supplier<Stream<EmbeddedNode>> running) implements Nod
     public TlsAdmin admin() {
         return lender().admin();
     }
+
+    @Override
+    public List<X509Certificate> trusted() {
+        return List.of();
+    }
+
+    @Override
+    public void reportRoutes(Supplier<RouteEncryption> source) {}
 }

@@ -8,6 +8,9 @@ import io.waystation.internal.mastership.MastershipProvider;
 import io.waystation.internal.route.RouteRegistry;
 import io.waystation.internal.site.SiteConfiguration;
 import io.waystation.internal.site.SiteConfigurations;
+import io.waystation.internal.store.BackupParts;
+import io.waystation.internal.store.BackupProgress;
+import io.waystation.internal.store.BackupRecords;
 import io.waystation.internal.store.BackupRestores;
 import io.waystation.internal.store.GroupStoreProvider;
 import io.waystation.internal.transport.NodeTransport;
@@ -395,13 +398,22 @@ public final class EmbeddedNode {
         BackupRestores real = service(BackupRestores.class).orElseThrow();
         registerService(
                 BackupRestores.class,
-                (request, store, progress) -> {
-                    try {
-                        hold.await();
-                    } catch (InterruptedException e) {
-                        throw new AssertionError(e);
+                new BackupRestores() {
+                    @Override
+                    public long restore(Request request, Path store, BackupProgress progress) {
+                        try {
+                            hold.await();
+                        } catch (InterruptedException e) {
+                            throw new AssertionError(e);
+                        }
+                        return real.restore(request, store, progress);
                     }
-                    return real.restore(request, store, progress);
+
+                    @Override
+                    public BackupRecords open(
+                            BackupParts backup, @Nullable BackupParts base, long untilMs) {
+                        return real.open(backup, base, untilMs);
+                    }
                 },
                 Map.of("service.ranking", ++restoreHolds));
     }

@@ -24,6 +24,8 @@ import io.waystation.broker.jms.JmsService;
 import io.waystation.broker.jms.session.Caller;
 import io.waystation.broker.jms.store.Table;
 import io.waystation.internal.access.AccessRules;
+import io.waystation.internal.access.OpenAccess;
+import io.waystation.internal.mastership.NoController;
 import io.waystation.internal.store.GroupStore;
 import io.waystation.simulation.env.EventLoop;
 import io.waystation.simulation.env.SimulatedClock;
@@ -45,7 +47,6 @@ import io.waystation.spi.env.SerialExecutor;
 import io.waystation.spi.log.BatchRecord;
 import io.waystation.spi.log.FrameKind;
 import io.waystation.spi.log.LogFrame;
-import io.waystation.spi.replication.ReplicaPorts;
 
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
@@ -336,12 +337,17 @@ final class JmsNode
                         engine.jms(),
                         environment,
                         executor,
-                        () -> accessRules,
+                        new OpenAccess() {
+                            @Override
+                            public AccessRules rules() {
+                                return accessRules;
+                            }
+                        },
                         "elsewhere"::equals);
         strategy =
                 new DelayedStrategy(
                         loop, random.split(), committed, OtherMaster.NONE, faultRates, () -> {});
-        engine.replication().attach(strategy, ReplicaPorts.ALONE);
+        engine.replication().attach(strategy, NoController.PORTS);
     }
 
     @Override

@@ -3,20 +3,24 @@ package io.waystation.simulation.limits;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.waystation.broker.memory.PlainStores;
 import io.waystation.broker.node.HostedGroup;
 import io.waystation.broker.node.NodeServices;
 import io.waystation.broker.node.NodeThreads;
 import io.waystation.broker.single.SingleReplicationStrategy;
-import io.waystation.internal.access.AccessRules;
+import io.waystation.internal.access.OpenAccess;
 import io.waystation.internal.env.ThreadEnvironment;
+import io.waystation.internal.mastership.NoController;
 import io.waystation.internal.route.ClientZones;
 import io.waystation.internal.route.ZoneNetworks;
 import io.waystation.internal.store.GroupStore;
 import io.waystation.internal.store.GroupStoreProvider;
+import io.waystation.internal.transport.StandaloneTransport;
 import io.waystation.nameserver.LocalNameServer;
+import io.waystation.spi.GroupName;
+import io.waystation.spi.NodeId;
 import io.waystation.spi.env.NodeEnvironment;
 import io.waystation.spi.env.SerialExecutor;
-import io.waystation.spi.mastership.Mastership;
 import io.waystation.spi.replication.Replica;
 import io.waystation.spi.replication.ReplicaContext;
 import io.waystation.spi.replication.ReplicationStrategy;
@@ -96,12 +100,17 @@ final class GroupRestartTest {
                                 "store.journal.fileBytes",
                                 8L << 20));
         return new NodeServices(
-                (name, path) -> intercepted(real.open(name, path), failsFsync),
+                new PlainStores() {
+                    @Override
+                    public GroupStore open(GroupName name, Path path) {
+                        return intercepted(real.open(name, path), failsFsync);
+                    }
+                },
                 nameServer.registry(),
                 new ClientZones("", () -> ZoneNetworks.NONE),
-                () -> AccessRules.NONE,
-                new OneBroker.NoPeers(),
-                (name, identity, logEnd, options) -> Mastership.NONE,
+                new OpenAccess(),
+                new StandaloneTransport(new NodeId("n1")),
+                NoController.INSTANCE,
                 used,
                 threads);
     }

@@ -10,20 +10,18 @@ import io.waystation.broker.node.NodeServices;
 import io.waystation.broker.node.NodeThreads;
 import io.waystation.broker.remoting.BrokerOptions;
 import io.waystation.broker.single.SingleReplicationStrategy;
-import io.waystation.internal.access.AccessRules;
+import io.waystation.internal.access.OpenAccess;
 import io.waystation.internal.env.ThreadEnvironment;
+import io.waystation.internal.mastership.NoController;
 import io.waystation.internal.route.ClientZones;
 import io.waystation.internal.route.RouteRegistry;
 import io.waystation.internal.route.ZoneNetworks;
-import io.waystation.internal.transport.ChannelListener;
-import io.waystation.internal.transport.NodeChannel;
-import io.waystation.internal.transport.NodeTransport;
+import io.waystation.internal.transport.StandaloneTransport;
 import io.waystation.nameserver.LocalNameServer;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.alarm.ReplicaAlarm;
 import io.waystation.spi.cluster.ClusterFeatures;
-import io.waystation.spi.mastership.Mastership;
 import io.waystation.store.lmdb.LmdbGroupStoreProvider;
 import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.RequestCode;
@@ -38,14 +36,12 @@ import io.waystation.wire.net.RequestRouter;
 
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
@@ -128,9 +124,9 @@ public final class OneBroker implements AutoCloseable {
                                 new LmdbGroupStoreProvider(smallFiles),
                                 nameServer.registry(),
                                 new ClientZones("", () -> ZoneNetworks.NONE),
-                                () -> AccessRules.NONE,
-                                new NoPeers(),
-                                (group, identity, logEnd, options) -> Mastership.NONE,
+                                new OpenAccess(),
+                                new StandaloneTransport(new NodeId("n1")),
+                                NoController.INSTANCE,
                                 new ThreadEnvironment(
                                         (name, failure) -> failures.add(failure), features),
                                 threads));
@@ -286,35 +282,5 @@ public final class OneBroker implements AutoCloseable {
         threads.close();
         clientThreads.close();
         nameServer.close();
-    }
-
-    static final class NoPeers implements NodeTransport {
-        @Override
-        public NodeId self() {
-            return new NodeId("n1");
-        }
-
-        @Override
-        public Set<NodeId> nodes() {
-            return Set.of(self());
-        }
-
-        @Override
-        public NodeChannel open(String name, ChannelListener listener) {
-            return new NodeChannel() {
-                @Override
-                public boolean send(NodeId to, ByteBuffer message) {
-                    throw new IllegalStateException("A single node has no peers");
-                }
-
-                @Override
-                public boolean isConnected(NodeId node) {
-                    return false;
-                }
-
-                @Override
-                public void close() {}
-            };
-        }
     }
 }

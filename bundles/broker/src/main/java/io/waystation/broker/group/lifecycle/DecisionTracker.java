@@ -1,5 +1,6 @@
 package io.waystation.broker.group.lifecycle;
 
+import io.waystation.internal.mastership.NoController;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.Term;
 import io.waystation.spi.mastership.Era;
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
@@ -116,7 +118,7 @@ final class DecisionTracker implements Mastership {
 
     @Override
     public void join(LogEnd end, Consumer<GroupDecision> decisions) {
-        usesController = controller != Mastership.NONE;
+        usesController = controller != NoController.INSTANCE;
         controller.join(
                 end,
                 decision -> {
@@ -129,7 +131,7 @@ final class DecisionTracker implements Mastership {
     @Override
     public void takeOrders(SelfElectedReplica replica) {
         selfElected = replica;
-        usesController = controller != Mastership.NONE;
+        usesController = controller != NoController.INSTANCE;
         controller.takeOrders(
                 new SelfElectedReplica() {
                     @Override
@@ -238,5 +240,20 @@ final class DecisionTracker implements Mastership {
     @Override
     public void leave() {
         controller.leave();
+    }
+
+    @Override
+    public void watchWrites(BooleanSupplier areInFlight) {
+        controller.watchWrites(areInFlight);
+    }
+
+    @Override
+    public void succeeded(Term term) {
+        controller.succeeded(term);
+    }
+
+    @Override
+    public void updateOwnOptions(Map<String, String> changed) {
+        controller.updateOwnOptions(changed);
     }
 }

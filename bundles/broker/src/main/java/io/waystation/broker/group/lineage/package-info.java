@@ -1,4 +1,6 @@
-/** Maintains the {@link io.waystation.internal.log.Lineage} of a store, and compares stores by it. */
+/**
+ * Maintains the {@link io.waystation.internal.log.Lineage} of a store, and compares stores by it.
+ */
 @NullMarked
 package io.waystation.broker.group.lineage;
 

@@ -52,11 +52,6 @@ final class SiteCommands implements SiteAuthority {
     }
 
     @Override
-    public void observe(int epoch, String primaryAddress, String primaryZone) {
-        observe(epoch, primaryAddress, primaryZone, "");
-    }
-
-    @Override
     public void observe(
             int epoch, String primaryAddress, String primaryZone, String externalAddress) {
         post(() -> fence.observe(epoch, primaryAddress, primaryZone, externalAddress));

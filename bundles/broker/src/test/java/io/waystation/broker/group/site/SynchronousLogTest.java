@@ -283,7 +283,7 @@ final class SynchronousLogTest extends PopFixture {
     void aFencedPrimaryMarksItsWholeLogAsStale() {
         long fork = site().state().point().position();
         LogPoint end = send("held");
-        authority().observe(2, "", "");
+        authority().observe(2, "", "", "");
         group.executor.run();
         assertEquals(List.of("refused IN_DOUBT", "not master"), group.drainEvents());
         assertEquals(end.position(), site().state().committedLineage().endPosition());

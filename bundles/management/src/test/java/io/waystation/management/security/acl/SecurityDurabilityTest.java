@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.waystation.controller.KeyValues;
-import io.waystation.internal.access.ClientAccess;
 import io.waystation.internal.file.DurableFiles;
+import io.waystation.internal.file.Marker;
 import io.waystation.internal.site.SharedSettings;
 import io.waystation.internal.site.SiteConfiguration;
 import io.waystation.internal.store.BackupSettings;
@@ -239,7 +239,7 @@ final class SecurityDurabilityTest {
         KeyValues _ = restrictAccess();
         damage(home.resolve(IMAGE), "flip");
         damage(home.resolve(SPARE), "empty");
-        Files.delete(home.resolve(ClientAccess.MARKER));
+        Files.delete(Marker.ACCESS_CONTROL.of(home.resolve("data")));
         Files.delete(home.resolve("data/client-keys"));
         try (Node node = new Node(home)) {
             assertEquals(List.of("metadata", "metadata.spare"), node.damagedFiles());

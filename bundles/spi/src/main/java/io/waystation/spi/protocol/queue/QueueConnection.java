@@ -1,5 +1,7 @@
 package io.waystation.spi.protocol.queue;
 
+import io.waystation.spi.protocol.ProtocolException;
+
 import org.osgi.annotation.versioning.ProviderType;
 
 import java.util.List;
@@ -104,7 +106,7 @@ public interface QueueConnection {
     CompletionStage<Void> finishSends();
 
     /** Counts the refusal of a send that the client may never learn of, and raises an alarm. */
-    void reportDropped(QueueException refusal);
+    void reportDropped(ProtocolException refusal);
 
     QueueTransaction begin();
 

@@ -1,5 +1,7 @@
 package io.waystation.spi.protocol.queue;
 
+import io.waystation.spi.protocol.ProtocolException;
+
 import org.osgi.annotation.versioning.ConsumerType;
 import org.osgi.annotation.versioning.ProviderType;
 
@@ -18,7 +20,7 @@ public interface QueueConsumer {
          * Called when the broker refuses to deliver more, for example after a permission was
          * revoked. Close the consumer.
          */
-        void onRefused(QueueException cause);
+        void onRefused(ProtocolException cause);
     }
 
     /** Completes when the broker has opened the consumer. */

@@ -1,5 +1,7 @@
 package io.waystation.spi.protocol.queue;
 
+import io.waystation.spi.protocol.ProtocolException;
+
 import org.jspecify.annotations.Nullable;
 import org.osgi.annotation.versioning.ProviderType;
 
@@ -37,7 +39,7 @@ public interface QueueSender {
 
     /**
      * Makes a call once this sender's earlier sends have completed. The call may throw a {@link
-     * QueueException}, which fails the stage.
+     * ProtocolException}, which fails the stage.
      *
      * @param source the destination that the call consumes from, if any. A send that waits for room
      *     in that destination would wait for ever, so it may exceed the limit by a bounded amount.

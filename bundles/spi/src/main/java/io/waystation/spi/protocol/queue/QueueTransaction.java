@@ -1,5 +1,7 @@
 package io.waystation.spi.protocol.queue;
 
+import io.waystation.spi.protocol.ProtocolException;
+
 import org.osgi.annotation.versioning.ProviderType;
 
 import java.util.List;
@@ -18,7 +20,7 @@ public interface QueueTransaction {
     void acknowledge(long... deliveryIds);
 
     /** Makes the commit fail, for the given cause. */
-    void fail(QueueException cause);
+    void fail(ProtocolException cause);
 
     /** Commits the transaction. If the stage fails, it has been rolled back. */
     CompletionStage<Void> commit();

@@ -7,8 +7,8 @@
  * effect in order and once, also across the failure of a master. Sends may wait, so a call that
  * must follow them goes through a {@link io.waystation.spi.protocol.queue.QueueSender}. A stage
  * completes after the master has committed the call, or fails with a {@link
- * io.waystation.spi.protocol.queue.QueueException}. If the outcome cannot be learned, the
- * connection is lost, and the stage fails after that.
+ * io.waystation.spi.protocol.ProtocolException}. If the outcome cannot be learned, the connection
+ * is lost, and the stage fails after that.
  */
 @Export
 @Version("0.2.0")

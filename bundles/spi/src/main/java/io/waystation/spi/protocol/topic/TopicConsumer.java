@@ -3,7 +3,6 @@ package io.waystation.spi.protocol.topic;
 import org.osgi.annotation.versioning.ProviderType;
 
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -39,9 +38,7 @@ public interface TopicConsumer {
      *
      * @param start where the group starts if it has never read the topic
      */
-    default CompletionStage<Received> receive(ReceiveRequest request, GroupStart start) {
-        return CompletableFuture.failedFuture(new UnsupportedOperationException());
-    }
+    CompletionStage<Received> receive(ReceiveRequest request, GroupStart start);
 
     /**
      * Like {@link #receive(ReceiveRequest, GroupStart)}, but fails with {@code FILTER_CONFLICT} if
@@ -57,18 +54,14 @@ public interface TopicConsumer {
     CompletionStage<Void> changeFilter(ReceiveRequest request, long timeoutMs);
 
     /** Returns the group's backlog in a topic, including the messages that wait for a retry. */
-    default CompletionStage<Backlog> backlog(String topic, long timeoutMs) {
-        return CompletableFuture.failedFuture(new UnsupportedOperationException());
-    }
+    CompletionStage<Backlog> backlog(String topic, long timeoutMs);
 
     /**
      * Settles several deliveries, and returns for each whether it was still open. Idempotent. A
      * malformed receipt fails the call with {@code INVALID} before anything is settled.
      */
-    default CompletionStage<List<Boolean>> acknowledgeAll(
-            String topic, List<String> receipts, long timeoutMs) {
-        return CompletableFuture.failedFuture(new UnsupportedOperationException());
-    }
+    CompletionStage<List<Boolean>> acknowledgeAll(
+            String topic, List<String> receipts, long timeoutMs);
 
     /**
      * Reports that the client is running, so that it keeps the {@linkplain ReceiveRequest#RENEWED
@@ -76,10 +69,7 @@ public interface TopicConsumer {
      * it at least every 30 seconds. Completes within about a second, even if a master is
      * unreachable.
      */
-    default CompletionStage<Void> keepAlive(String topic) {
-        // An implementation that renews only within a session has nothing to report.
-        return CompletableFuture.allOf();
-    }
+    CompletionStage<Void> keepAlive(String topic);
 
     /** Settles a delivery as consumed. */
     CompletionStage<Void> acknowledge(String topic, String receipt, long timeoutMs);

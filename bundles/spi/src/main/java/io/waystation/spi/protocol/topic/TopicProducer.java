@@ -16,9 +16,7 @@ public interface TopicProducer {
      * Returns whether this node knows that a topic stores the sends with one deduplication key
      * once.
      */
-    default boolean hasDuplicateWindow(String topic) {
-        return false;
-    }
+    boolean hasDuplicateWindow(String topic);
 
     /**
      * Checks a message without sending it, so that a plugin can refuse a batch as a whole. It
@@ -26,7 +24,7 @@ public interface TopicProducer {
      *
      * @throws io.waystation.spi.protocol.ProtocolException {@code INVALID} or {@code TOO_LARGE}
      */
-    default void check(TopicMessage message) {}
+    void check(TopicMessage message);
 
     /**
      * Stores a message in a queue that the node chooses. Concurrent sends may be stored in any
@@ -35,9 +33,7 @@ public interface TopicProducer {
     CompletionStage<SendResult> send(TopicMessage message, long timeoutMs);
 
     /** Like {@link #send}, but also reports whether the message was a repeat. */
-    default CompletionStage<Sent> submit(TopicMessage message, long timeoutMs) {
-        return send(message, timeoutMs).thenApply(result -> new Sent(result, false));
-    }
+    CompletionStage<Sent> submit(TopicMessage message, long timeoutMs);
 
     /**
      * Like {@link #submit}, for a message whose deduplication key the client has given for this
