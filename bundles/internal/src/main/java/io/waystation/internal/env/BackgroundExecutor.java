@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -109,6 +110,11 @@ public final class BackgroundExecutor implements SerialExecutor {
         if (!inExecutor()) {
             terminated.join();
         }
+    }
+
+    @Override
+    public List<StackTraceElement> stackTrace() {
+        return List.of();
     }
 
     /**

@@ -59,9 +59,7 @@ public interface MessageLog {
      * it is unknown. {@link #truncateSuffix} cannot truncate the log below this index. After a
      * crash, it can be higher than the store's own applied index.
      */
-    default long appliedIndex() {
-        return 0;
-    }
+    long appliedIndex();
 
     /** Deletes all frames after {@code lastIndexKept}, atomically and durably. */
     void truncateSuffix(long lastIndexKept);
