@@ -257,7 +257,7 @@ public final class GroupTopics {
     /**
      * Marks a range of dead letters as processed. Idempotent. Waystation only.
      *
-     * @return false if an older one is pending and the cluster is below feature level 4
+     * @return whether the whole range now counts as processed
      */
     public boolean markDeadLetters(
             String reader, String consumerGroup, int queueId, long from, long to) {

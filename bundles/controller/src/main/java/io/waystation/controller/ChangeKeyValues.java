@@ -1,6 +1,8 @@
 package io.waystation.controller;
 
-import io.waystation.spi.cluster.FeatureLevel;
+import io.waystation.controller.compat.SharedLimits;
+
+import org.jspecify.annotations.Nullable;
 
 import java.util.Collections;
 import java.util.Map;
@@ -13,21 +15,22 @@ import java.util.TreeMap;
  * @param expectedRevision the {@link KeyValues} revision that the sender read; at any other
  *     revision the command has no effect
  * @param changes the new values by key; an empty string deletes the entry
- * @param limits the feature level that introduced the limits that apply: 1, 3 or 4. The command
- *     carries this, because voters learn of a new level at different times but must reach the same
- *     verdict
+ * @param formerLimits the limits that the voters check when they apply an old command. Null in a
+ *     new one, whose sender has checked them
  */
 public record ChangeKeyValues(
-        long requestId, long expectedRevision, Map<String, String> changes, FeatureLevel limits)
+        long requestId,
+        long expectedRevision,
+        Map<String, String> changes,
+        @Nullable SharedLimits formerLimits)
         implements ControllerCommand {
 
     public ChangeKeyValues {
         changes = Collections.unmodifiableMap(new TreeMap<>(changes));
     }
 
-    /** Creates a command that every release can apply. */
     public ChangeKeyValues(long requestId, long expectedRevision, Map<String, String> changes) {
-        this(requestId, expectedRevision, changes, FeatureLevel.V1);
+        this(requestId, expectedRevision, changes, null);
     }
 
     /** Omits the values, which may be secrets and must not be logged. */

@@ -2,7 +2,7 @@ package io.waystation.controller;
 
 /**
  * A command that changes the topology and, atomically, the affected groups and configuration
- * values. Requires feature level 2.
+ * values.
  *
  * @param expectedRevision the topology revision that the sender read; at any other revision the
  *     command has no effect

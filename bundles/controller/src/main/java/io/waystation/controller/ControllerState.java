@@ -33,7 +33,7 @@ public record ControllerState(
         groups = Collections.unmodifiableMap(new TreeMap<>(groups));
     }
 
-    /** Creates a state without a topology, as at feature level 1. */
+    /** Creates a state without a topology. */
     public ControllerState(
             Map<GroupName, GroupRecord> groups,
             Configuration configuration,

@@ -80,7 +80,7 @@ public enum DocumentType {
         BY_KEY
     }
 
-    /** The prefix of limited roles and their holders, which exist from feature level 4. */
+    /** The prefix of limited roles and their holders. */
     public static final String LIMITED_PREFIX = "limited-";
 
     private static final List<DocumentType> ALL = List.of(values());

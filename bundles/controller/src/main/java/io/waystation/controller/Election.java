@@ -2,7 +2,6 @@ package io.waystation.controller;
 
 import io.waystation.spi.NodeId;
 import io.waystation.spi.Term;
-import io.waystation.spi.cluster.FeatureLevel;
 
 import org.jspecify.annotations.Nullable;
 
@@ -73,15 +72,6 @@ public record Election(
         STRATEGY,
         /** The replicas of a disaster-recovery mirror restarted with a snapshot of the primary. */
         SEEDED;
-
-        /**
-         * Returns the feature level from which this cause is recorded instead of {@link #general}.
-         */
-        public FeatureLevel level() {
-            return this == SLOW_DISK || this == PORT_UNREACHABLE
-                    ? FeatureLevel.V4
-                    : FeatureLevel.V3;
-        }
 
         /** Returns the cause that stands for this one in all releases. */
         public Cause general() {

@@ -1,8 +1,6 @@
 package io.waystation.controller;
 
 import io.waystation.controller.compat.SharedLimits;
-import io.waystation.spi.cluster.ClusterFeatures;
-import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.spi.text.Text;
 
 import org.jspecify.annotations.Nullable;
@@ -105,9 +103,10 @@ public record KeyValues(long revision, Map<String, String> values, List<Long> re
         if (command.expectedRevision() != revision) {
             return new Result(Verdict.STALE_VERSION, this);
         }
-        // From feature level 4 only the sender checks the limits, at this same revision. Voters of
-        // different releases then agree, even if they know different types.
-        if (!command.limits().isAtLeast(FeatureLevel.V4) && !exceededLimit(command).isEmpty()) {
+        // Only the sender checks the limits, at this same revision. Voters of different releases
+        // then agree, even if they know different types.
+        SharedLimits former = command.formerLimits();
+        if (former != null && !former.permit(command.changes(), valuesAfter(command.changes()))) {
             return new Result(Verdict.INVALID, this);
         }
         List<Long> requests = new ArrayList<>(recentRequestIds);
@@ -125,27 +124,12 @@ public record KeyValues(long revision, Map<String, String> values, List<Long> re
      * Returns why a command must not be submitted, or an empty string if it is within the limits.
      */
     public Text exceededLimit(ChangeKeyValues command) {
-        Map<String, String> changes = command.changes();
-        return command.limits().isAtLeast(FeatureLevel.V4)
-                ? DocumentLimits.exceeded(this, changes)
-                : SharedLimits.exceeded(command.limits(), changes, valuesAfter(changes));
+        return DocumentLimits.exceeded(this, command.changes());
     }
 
-    /**
-     * Creates a command that is based on this revision.
-     *
-     * @param features decides on the limits. A store that is already too large for the earlier
-     *     limits proves feature level 3 to a node that has not learned of it yet
-     */
-    public ChangeKeyValues command(
-            long requestId, Map<String, String> changes, ClusterFeatures features) {
-        FeatureLevel limits = FeatureLevel.V1;
-        if (features.isEnabled(FeatureLevel.V4)) {
-            limits = FeatureLevel.V4;
-        } else if (features.isEnabled(FeatureLevel.V3) || values.size() > SharedLimits.VALUES_MAX) {
-            limits = FeatureLevel.V3;
-        }
-        return new ChangeKeyValues(requestId, revision, changes, limits);
+    /** Creates a command that is based on this revision. */
+    public ChangeKeyValues command(long requestId, Map<String, String> changes) {
+        return new ChangeKeyValues(requestId, revision, changes);
     }
 
     private static @Nullable String emptyToNull(String text) {

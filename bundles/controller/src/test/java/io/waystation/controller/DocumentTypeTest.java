@@ -5,8 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.waystation.controller.compat.DocumentParts;
 import io.waystation.internal.secret.SecretsKey;
-import io.waystation.spi.cluster.ClusterFeatures;
-import io.waystation.spi.cluster.FeatureLevel;
 
 import org.junit.jupiter.api.Test;
 
@@ -54,8 +52,7 @@ class DocumentTypeTest {
                     "d");
 
     private static String refusal(KeyValues store, String key, String text) {
-        return store.exceededLimit(store.command(1, Map.of(key, text), ClusterFeatures.latest()))
-                .toString();
+        return store.exceededLimit(store.command(1, Map.of(key, text))).toString();
     }
 
     @Test
@@ -117,7 +114,7 @@ class DocumentTypeTest {
         for (Map<String, String> form : List.of(WHOLE, PARTS)) {
             assertEquals(WHOLE, DocumentParts.join(form));
             assertEquals(PARTS, DocumentParts.split(form));
-            assertEquals(PARTS, DocumentParts.changes(Map.of(), form, FeatureLevel.V3));
+            assertEquals(WHOLE, DocumentParts.changes(Map.of(), form));
         }
         assertEquals(DocumentType.LDAP_SETTINGS, DocumentType.of("sign-in.ldap.secret.12"));
     }
@@ -125,9 +122,9 @@ class DocumentTypeTest {
     @Test
     void aChangeLeavesNoOldPart() {
         KeyValues old = new KeyValues(1, PARTS, List.of());
-        assertEquals(WHOLE, old.valuesAfter(DocumentParts.changes(PARTS, WHOLE, FeatureLevel.V4)));
+        assertEquals(WHOLE, old.valuesAfter(DocumentParts.changes(PARTS, WHOLE)));
         assertEquals(
                 Map.of("client-user.shop.0", "", "client-user.shop.0#1", ""),
-                DocumentParts.changes(PARTS, Map.of("client-user.shop.0", ""), FeatureLevel.V3));
+                DocumentParts.changes(PARTS, Map.of("client-user.shop.0", "")));
     }
 }

@@ -5,9 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.waystation.controller.options.ConfigurationCatalogue;
 import io.waystation.spi.WaystationException;
-import io.waystation.spi.cluster.ClusterFeatures;
-import io.waystation.spi.cluster.ClusterId;
-import io.waystation.spi.cluster.FeatureLevel;
 
 import org.junit.jupiter.api.Test;
 
@@ -26,13 +23,5 @@ class FailureDetectionOptionTest {
                     WaystationException.class,
                     () -> ConfigurationCatalogue.check(KEY, invalid, ControllerState.EMPTY));
         }
-    }
-
-    @Test
-    void needsFeatureLevel4() {
-        ClusterFeatures level3 = ClusterFeatures.fixed(FeatureLevel.V3, new ClusterId("test"));
-        assertThrows(
-                WaystationException.class,
-                () -> ConfigurationCatalogue.checkLevel(KEY, "5000", level3));
     }
 }

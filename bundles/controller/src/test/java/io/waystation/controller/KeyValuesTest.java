@@ -2,12 +2,8 @@ package io.waystation.controller;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.waystation.controller.compat.SharedLimits;
-import io.waystation.spi.cluster.ClusterFeatures;
-import io.waystation.spi.cluster.ClusterId;
-import io.waystation.spi.cluster.FeatureLevel;
 
 import org.junit.jupiter.api.Test;
 
@@ -52,17 +48,19 @@ class KeyValuesTest {
     }
 
     @Test
-    void enforcesSizeLimits() {
+    void anOldCommandKeepsItsLimits() {
         KeyValues full = KeyValues.EMPTY;
-        for (int i = 0; i < SharedLimits.VALUES_MAX; i++) {
-            full = confirmed(full, new ChangeKeyValues(i, i, Map.of("key" + i, "x")));
+        for (int i = 0; i < 500; i++) {
+            full = confirmed(full, old(full, Map.of("key" + i, "x"), SharedLimits.ORIGINAL));
         }
         assertEquals(KeyValues.RECENT_MAX, full.recentRequestIds().size());
-        ChangeKeyValues more = new ChangeKeyValues(-1, full.revision(), Map.of("more", "x"));
-        assertEquals(Verdict.INVALID, full.apply(more).verdict());
-        String tooLong = "x".repeat(SharedLimits.VALUE_CHARS_MAX + 1);
-        ChangeKeyValues longer = new ChangeKeyValues(-1, full.revision(), Map.of("key1", tooLong));
-        assertEquals(Verdict.INVALID, full.apply(longer).verdict());
+        for (Map<String, String> change :
+                List.of(Map.of("more", "x"), Map.of("key1", "x".repeat(1_001)))) {
+            assertEquals(
+                    Verdict.INVALID,
+                    full.apply(old(full, change, SharedLimits.ORIGINAL)).verdict());
+            confirmed(full, full.command(-1, change));
+        }
     }
 
     private static Map<String, String> entries(String prefix, int count, int chars) {
@@ -71,25 +69,13 @@ class KeyValuesTest {
                 .collect(Collectors.toMap(i -> prefix + i, _ -> "x".repeat(chars)));
     }
 
-    private static ChangeKeyValues extended(KeyValues base, Map<String, String> changes) {
-        return base.command(
-                base.revision() + 1,
-                changes,
-                ClusterFeatures.fixed(
-                        FeatureLevel.V3, new ClusterId("0123456789abcdef0123456789abcdef")));
+    private static ChangeKeyValues old(
+            KeyValues base, Map<String, String> changes, SharedLimits limits) {
+        return new ChangeKeyValues(base.revision() + 1, base.revision(), changes, limits);
     }
 
-    @Test
-    void onlyTheCommandDecidesOnTheLimits() {
-        ClusterFeatures level2 =
-                ClusterFeatures.fixed(
-                        FeatureLevel.V2, new ClusterId("0123456789abcdef0123456789abcdef"));
-        Map<String, String> users = entries(DocumentType.CLIENT_USER.key(), 501, 1);
-        ChangeKeyValues early = KeyValues.EMPTY.command(1, users, level2);
-        assertEquals(Verdict.INVALID, KeyValues.EMPTY.apply(early).verdict());
-
-        KeyValues large = confirmed(KeyValues.EMPTY, extended(KeyValues.EMPTY, users));
-        confirmed(large, large.command(2, Map.of("account.ada", "x"), level2));
+    private static ChangeKeyValues extended(KeyValues base, Map<String, String> changes) {
+        return old(base, changes, SharedLimits.EXTENDED);
     }
 
     @Test
@@ -103,7 +89,6 @@ class KeyValuesTest {
 
             ChangeKeyValues user = extended(full, entries("client-user.more", 1, 1_000));
             assertEquals(Verdict.INVALID, full.apply(user).verdict());
-            assertTrue(full.exceededLimit(user).toString().startsWith("The client users exceed"));
             assertEquals(
                     Verdict.INVALID, full.apply(extended(full, Map.of("token.a", "x"))).verdict());
         }

@@ -10,8 +10,6 @@ import com.hazelcast.nio.MemberSocketInterceptor;
 import io.waystation.internal.tls.RouteEncryption;
 import io.waystation.nameserver.SecretHandshake.Session;
 
-import org.jspecify.annotations.Nullable;
-
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.ByteBuffer;
@@ -87,13 +85,7 @@ final class MemberConnections implements MemberSocketInterceptor {
     /** Returns how the open connections are protected. */
     RouteEncryption encryption() {
         sessions.keySet().removeIf(Socket::isClosed);
-        List<Session> open = List.copyOf(sessions.values());
-        if (open.isEmpty()) {
-            return RouteEncryption.UNCONNECTED;
-        }
-        return open.stream().anyMatch(session -> session.inbound() == null)
-                ? RouteEncryption.PLAINTEXT
-                : RouteEncryption.ENCRYPTED;
+        return sessions.isEmpty() ? RouteEncryption.UNCONNECTED : RouteEncryption.ENCRYPTED;
     }
 
     /** Returns an initializer that puts the ciphers around the handlers of Hazelcast's own. */
@@ -142,14 +134,10 @@ final class MemberConnections implements MemberSocketInterceptor {
             }
         }
 
-        private boolean refill(@Nullable RecordCipher cipher) throws IOException {
+        private boolean refill(RecordCipher cipher) throws IOException {
             content.clear();
             try {
-                if (cipher == null) {
-                    copy(src, content);
-                } else {
-                    cipher.decrypt(src, content);
-                }
+                cipher.decrypt(src, content);
             } finally {
                 content.flip();
             }
@@ -172,11 +160,7 @@ final class MemberConnections implements MemberSocketInterceptor {
             RecordCipher cipher = session(channel).outbound();
             dst.compact();
             try {
-                if (cipher == null) {
-                    copy(src, dst);
-                } else {
-                    cipher.encrypt(src, dst);
-                }
+                cipher.encrypt(src, dst);
             } finally {
                 dst.flip();
             }

@@ -1,6 +1,6 @@
 package io.waystation.nameserver;
 
-import org.jspecify.annotations.Nullable;
+import io.waystation.spi.cluster.FeatureLevel;
 
 import java.io.DataOutputStream;
 import java.io.EOFException;
@@ -30,13 +30,13 @@ import javax.crypto.spec.SecretKeySpec;
  * and agrees on its keys, before Hazelcast reads from it. Thread-safe.
  *
  * <ol>
- *   <li>Each end sends a random challenge, whose first bytes offer encryption. Earlier releases
- *       treat those as random bytes, and offer none.
+ *   <li>Each end sends a random challenge, whose first bytes offer encryption. A peer that offers
+ *       none is refused.
  *   <li>Each end responds with an HMAC over its role (initiator or acceptor) and both challenges.
  *       An offer therefore cannot be removed in transit.
- *   <li>If both have offered encryption, they exchange ephemeral X25519 keys. The key of each
- *       direction is an HMAC over the shared value and the challenges, so it requires the secret,
- *       but the secret alone does not decrypt a recording.
+ *   <li>They exchange ephemeral X25519 keys. The key of each direction is an HMAC over the shared
+ *       value and the challenges, so it requires the secret, but the secret alone does not decrypt
+ *       a recording.
  * </ol>
  *
  * The peer has {@link #TIMEOUT_MS} for the whole handshake.
@@ -55,19 +55,15 @@ final class SecretHandshake {
     private static final byte KEY = 3;
 
     /**
-     * The ciphers of an authenticated connection; both are null if it is not encrypted.
+     * The ciphers of an authenticated connection.
      *
      * @param isAccepted tests whether the secret that the peer has proven is still accepted
      */
-    record Session(
-            @Nullable RecordCipher outbound,
-            @Nullable RecordCipher inbound,
-            BooleanSupplier isAccepted) {}
+    record Session(RecordCipher outbound, RecordCipher inbound, BooleanSupplier isAccepted) {}
 
     private final SecureRandom random = new SecureRandom();
     private final Supplier<List<String>> secrets;
     private final int timeoutMs;
-    private final boolean offersEncryption;
 
     /**
      * Creates the handshake of one member.
@@ -76,13 +72,12 @@ final class SecretHandshake {
      *     empty
      */
     SecretHandshake(Supplier<List<String>> secrets) {
-        this(secrets, TIMEOUT_MS, true);
+        this(secrets, TIMEOUT_MS);
     }
 
-    /** For tests, which turn {@code offersEncryption} off to act as an earlier release. */
-    SecretHandshake(Supplier<List<String>> secrets, int timeoutMs, boolean offersEncryption) {
+    SecretHandshake(Supplier<List<String>> secrets, int timeoutMs) {
         this.timeoutMs = timeoutMs;
-        this.offersEncryption = offersEncryption;
+
         this.secrets = secrets;
     }
 
@@ -105,9 +100,7 @@ final class SecretHandshake {
         DataOutputStream out = new DataOutputStream(socket.getOutputStream());
         byte[] own = new byte[CHALLENGE_LENGTH];
         random.nextBytes(own);
-        if (offersEncryption) {
-            ByteBuffer.wrap(own).putLong(OFFER);
-        }
+        ByteBuffer.wrap(own).putLong(OFFER);
         out.writeInt(MAGIC);
         out.write(own);
         out.flush();
@@ -130,30 +123,19 @@ final class SecretHandshake {
                                         socket,
                                         "does not have the same cluster secret"
                                                 + " (cluster.secret)"));
-        BooleanSupplier isAccepted = () -> secrets().contains(proven);
-        Session session = new Session(null, null, isAccepted);
-        if (offersEncryption && ByteBuffer.wrap(other).getLong() == OFFER) {
-            try {
-                byte[] shared = agree(socket, deadlineNs);
-                session =
-                        new Session(
-                                new RecordCipher(
-                                        mac(secret, KEY, shared, new byte[] {ownSide}, own, other)),
-                                new RecordCipher(
-                                        mac(
-                                                proven,
-                                                KEY,
-                                                shared,
-                                                new byte[] {otherSide},
-                                                other,
-                                                own)),
-                                isAccepted);
-            } catch (GeneralSecurityException e) {
-                throw refused(socket, "sent an invalid key: " + e.getMessage());
-            }
+        if (ByteBuffer.wrap(other).getLong() != OFFER) {
+            throw refused(socket, "runs a release before 1.2.0. " + FeatureLevel.WAYS_FORWARD);
         }
-        socket.setSoTimeout(previousTimeoutMs);
-        return session;
+        try {
+            byte[] shared = agree(socket, deadlineNs);
+            socket.setSoTimeout(previousTimeoutMs);
+            return new Session(
+                    new RecordCipher(mac(secret, KEY, shared, new byte[] {ownSide}, own, other)),
+                    new RecordCipher(mac(proven, KEY, shared, new byte[] {otherSide}, other, own)),
+                    () -> secrets().contains(proven));
+        } catch (GeneralSecurityException e) {
+            throw refused(socket, "sent an invalid key: " + e.getMessage());
+        }
     }
 
     /** Exchanges ephemeral public keys, and returns the value that both ends derive from them. */

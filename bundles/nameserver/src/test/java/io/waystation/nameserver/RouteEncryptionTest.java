@@ -51,7 +51,7 @@ class RouteEncryptionTest {
         proxies = List.of(new RecordingProxy(ports.get(0)), new RecordingProxy(ports.get(1)));
     }
 
-    private RouteExchange start(int index, boolean isCurrentRelease) {
+    private RouteExchange start(int index) {
         RouteTable table = new RouteTable();
         tables.add(table);
         RemotingClient client =
@@ -68,8 +68,7 @@ class RouteEncryptionTest {
                                 () -> proxies.stream().map(RecordingProxy::address).toList(),
                                 new SecretHandshake(
                                         () -> secrets.getOrDefault(index, List.of(SECRET)),
-                                        60_000,
-                                        isCurrentRelease)),
+                                        60_000)),
                         new BrokerFailureDetector(table, client, System::nanoTime)));
         return started.getLast();
     }
@@ -99,9 +98,9 @@ class RouteEncryptionTest {
     @Tag("full")
     @Tag("cluster")
     void routesCanBeNeitherReadNorAltered() {
-        RouteExchange first = start(0, true);
+        RouteExchange first = start(0);
         assertEquals(RouteEncryption.UNCONNECTED, first.encryption());
-        RouteExchange second = start(1, true);
+        RouteExchange second = start(1);
         exchange(first, second, A, List.of(topic(TOPIC, 4)));
 
         proxies.forEach(RecordingProxy::corruptNextRoutes);
@@ -126,8 +125,8 @@ class RouteEncryptionTest {
     void membersFollowARotationAndOneThatMissesItIsDisconnected() {
         secrets.put(0, List.of(SECRET, "next"));
         secrets.put(1, List.of("next", SECRET));
-        RouteExchange first = start(0, true);
-        RouteExchange second = start(1, true);
+        RouteExchange first = start(0);
+        RouteExchange second = start(1);
         exchange(first, second, A, List.of(topic(TOPIC, 4)));
 
         secrets.replaceAll((_, _) -> List.of("next"));
@@ -140,21 +139,5 @@ class RouteEncryptionTest {
 
         secrets.put(0, List.of("third"));
         await(() -> first.reachableMembers() == 1);
-    }
-
-    @Test
-    void exchangesPlaintextWithAnEarlierReleaseUntilThatIsUpgraded() {
-        RouteExchange earlier = start(0, false);
-        RouteExchange upgraded = start(1, true);
-        exchange(earlier, upgraded, A, List.of(topic("from-earlier", 4)));
-        exchange(upgraded, earlier, B, List.of(topic("from-upgraded", 4)));
-        assertTrue(wasOnTheWire("from-earlier") && wasOnTheWire("from-upgraded"));
-        assertEquals(RouteEncryption.PLAINTEXT, upgraded.encryption());
-
-        earlier.close();
-        exchange(start(0, true), upgraded, A, List.of(topic(TOPIC, 4)));
-
-        await(() -> upgraded.encryption() == RouteEncryption.ENCRYPTED);
-        assertFalse(wasOnTheWire(TOPIC));
     }
 }

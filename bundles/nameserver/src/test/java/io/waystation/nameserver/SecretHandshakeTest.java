@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.waystation.spi.cluster.FeatureLevel;
+
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -62,9 +64,12 @@ class SecretHandshakeTest {
         CompletableFuture<Void> acceptor = accepting("a secret of the cluster");
         try (Socket socket = connect()) {
             new SecretHandshake(() -> List.of("a secret of the cluster")).onConnect(socket);
-            assertEquals(77, socket.getInputStream().read());
+            assertEquals(-1, socket.getInputStream().read());
         }
-        acceptor.join();
+        String refusal =
+                String.valueOf(
+                        assertThrows(CompletionException.class, acceptor::join).getMessage());
+        assertTrue(refusal.contains(FeatureLevel.WAYS_FORWARD), refusal);
     }
 
     @Test
@@ -91,7 +96,7 @@ class SecretHandshakeTest {
     }
 
     @Test
-    void acceptsTheHandshakeOfEarlierReleases() throws Exception {
+    void refusesAPeerThatOffersNoEncryption() throws Exception {
         CompletableFuture<Void> acceptor = accepting("a secret of the cluster");
         try (Socket socket = connect()) {
             byte[] received = socket.getInputStream().readNBytes(36);
@@ -134,7 +139,7 @@ class SecretHandshakeTest {
     @Test
     void disconnectsPeerThatSendsEachByteInTime() throws IOException {
         CompletableFuture<Void> acceptor =
-                accepting(new SecretHandshake(() -> List.of("a secret"), 500, true));
+                accepting(new SecretHandshake(() -> List.of("a secret"), 500));
         try (Socket socket = connect()) {
             byte[] hello = socket.getInputStream().readNBytes(36);
             // At this pace, sending the 68 bytes of a handshake takes 6.8 s.

@@ -17,11 +17,10 @@ import java.util.concurrent.ConcurrentSkipListMap;
  * {@code cluster.nodes} setting, and the addresses that its connected peers advertise. Addresses
  * loaded from disk are never sent, so a stale address cannot replace a current one.
  *
- * <p>A message has one {@code id@host:port} per line. Earlier releases do not support this channel.
- * The listener methods run on the I/O thread.
+ * <p>A message has one {@code id@host:port} per line. The listener methods run on the I/O thread.
  */
 final class AddressExchange implements ChannelListener {
-    private static final String CHANNEL = "addresses";
+    static final String CHANNEL = "addresses";
 
     private final ClusterNodes nodes;
 

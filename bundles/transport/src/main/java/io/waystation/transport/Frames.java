@@ -17,9 +17,6 @@ import java.util.zip.CRC32C;
  * int32  id of the receiver's channel endpoint; negated if the message is encrypted
  * bytes  message
  * </pre>
- *
- * <p>Only a release that supports feature level 3 gets {@linkplain MessageCipher encrypted}
- * messages.
  */
 final class Frames {
     /**

@@ -10,9 +10,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The handshake message in which an authenticated node describes its process and cluster. It is
- * sent only if both nodes' releases support feature level 3, regardless of the cluster's active
- * level. Integers are big-endian, and readers ignore trailing bytes.
+ * The handshake message in which an authenticated node describes its process and cluster. Integers
+ * are big-endian, and readers ignore trailing bytes.
  *
  * <pre>
  * int16  message length, excluding this field
@@ -24,7 +23,7 @@ import java.util.TreeMap;
  * bytes  cluster id (ASCII)
  * </pre>
  *
- * <p>Once a node has been replaced, which requires feature level 4, these fields follow:
+ * <p>Once a node has been replaced, these fields follow:
  *
  * <pre>
  * int32  generation

@@ -32,8 +32,8 @@ import javax.net.ssl.SSLSession;
  * of a proof on another connection.
  *
  * <p>If either hello requires TLS, TLS starts after the hellos and the proofs are bound to its
- * session. Releases that support feature level 3 exchange a {@link Greeting} after the proofs, and
- * may respond with {@link #DUPLICATE} instead of agreeing. Confined to the I/O thread.
+ * session. Both ends exchange a {@link Greeting} after the proofs, and may respond with {@link
+ * #DUPLICATE} instead of agreeing. Confined to the I/O thread.
  */
 @SuppressWarnings("FutureReturnValueIgnored")
 final class Handshake extends ByteToMessageDecoder {
@@ -59,16 +59,13 @@ final class Handshake extends ByteToMessageDecoder {
         /** Returns the {@link Greeting} that this node sends on this connection. */
         Greeting greeting();
 
-        /**
-         * Called when both ends have accepted the connection, after which it carries frames. The
-         * peer's process is null if the peer runs a release that sends no {@link Greeting}.
-         */
+        /** Called when both ends have accepted the connection, after which it carries frames. */
         void agreed(
                 Channel channel,
                 NodeId peer,
                 FeatureLevel supported,
                 boolean requiredTls,
-                @Nullable PeerProcess process,
+                PeerProcess process,
                 ProofExchange proofs);
 
         /** Called instead of a handshake for a machine that presents a join token. */
@@ -115,7 +112,7 @@ final class Handshake extends ByteToMessageDecoder {
     private byte[] peerHello = {};
     private @Nullable ProofExchange proofs;
     private @Nullable NodeId peer;
-    private FeatureLevel peerLevel = FeatureLevel.V1;
+    private FeatureLevel peerLevel = FeatureLevel.BASE;
     private @Nullable PeerProcess process;
     private int peerGeneration;
     private boolean isProbe;
@@ -207,7 +204,7 @@ final class Handshake extends ByteToMessageDecoder {
         if (in.readableBytes() < HELLO_BYTES + 1 + idBytes) {
             return;
         }
-        if (version < FeatureLevel.V1.number()) {
+        if (version == 0) {
             refuse(context, "uses version " + version + " of the protocol");
             return;
         }
@@ -217,8 +214,6 @@ final class Handshake extends ByteToMessageDecoder {
         boolean peerRequiresTls = in.getInt(start) == Credentials.MAGIC_TLS;
         if (!requiresTls && !peerRequiresTls) {
             sendProof(context);
-        } else if (!peerLevel.isAtLeast(FeatureLevel.V2)) {
-            refuse(context, "runs a release without TLS: upgrade that node, or disable TLS here");
         } else {
             // The TLS server must be a node that requires TLS, because only such a node is
             // guaranteed to have a certificate. If both require it, the acceptor is the server.
@@ -307,17 +302,8 @@ final class Handshake extends ByteToMessageDecoder {
         peer = node;
         Greeting greeting = callbacks.greeting();
         isProbe = greeting.isProbe();
-        if (peerLevel.isAtLeast(FeatureLevel.V3)) {
-            context.writeAndFlush(Unpooled.wrappedBuffer(greeting.encode()), context.voidPromise());
-            expected = Expected.GREETING;
-        } else if (isProbe) {
-            // Close the probe connection now. The peer runs an earlier release that does not
-            // support probes, and would treat it as a regular connection.
-            endProbe(context);
-        } else {
-            expected = Expected.AGREEMENT;
-            admit(context, node);
-        }
+        context.writeAndFlush(Unpooled.wrappedBuffer(greeting.encode()), context.voidPromise());
+        expected = Expected.GREETING;
     }
 
     private void readGreeting(ChannelHandlerContext context, ByteBuf in) {
@@ -371,16 +357,12 @@ final class Handshake extends ByteToMessageDecoder {
             return;
         }
         Link existing = callbacks.link(node);
-        PeerProcess connected = existing == null ? null : existing.process();
-        PeerProcess arriving = process;
+        PeerProcess arriving = Objects.requireNonNull(process);
         boolean isOutOfTurn = nodes.isInitiatorFor(node) == (dialled == null);
-        if (existing != null
-                && connected != null
-                && arriving != null
-                && connected.incarnation() != arriving.incarnation()) {
+        if (existing != null && existing.process().incarnation() != arriving.incarnation()) {
             existing.checkAlive(isAlive -> {
                 if (isAlive) {
-                    refuseDuplicate(context, node, connected, arriving);
+                    refuseDuplicate(context, node, existing.process(), arriving);
                 } else {
                     admit(context, node);
                 }
@@ -428,17 +410,7 @@ final class Handshake extends ByteToMessageDecoder {
                     + node
                     + ", which is not expected at that address (cluster.nodes)";
         }
-        FeatureLevel required = checks.levels().required();
-        if (!peerLevel.isAtLeast(required)) {
-            return "(node "
-                    + node
-                    + ") runs an older release that supports feature level "
-                    + peerLevel
-                    + ", but the cluster is at level "
-                    + required
-                    + ": upgrade that node";
-        }
-        return null;
+        return checks.levels().check(node, peerLevel).orElse(null);
     }
 
     private void readAgreement(ChannelHandlerContext context, ByteBuf in) {
@@ -446,7 +418,7 @@ final class Handshake extends ByteToMessageDecoder {
         if (node == null || !in.isReadable()) {
             return;
         }
-        if (process != null && in.getByte(in.readerIndex()) == DUPLICATE) {
+        if (in.getByte(in.readerIndex()) == DUPLICATE) {
             readDuplicate(context, node, in);
         } else if (hasPeerAgreed || in.readByte() != AGREED) {
             refuse(context, "aborted the handshake");
@@ -479,10 +451,16 @@ final class Handshake extends ByteToMessageDecoder {
         checks.admission().connected(node, peerGeneration);
         boolean hasTls = context.pipeline().get(SslHandler.class) != null;
         ProofExchange proven = Objects.requireNonNull(proofs);
-        if (!hasTls && peerLevel.isAtLeast(FeatureLevel.V3)) {
+        if (!hasTls) {
             proven.startEncryption();
         }
-        callbacks.agreed(context.channel(), node, peerLevel, requiresTls, process, proven);
+        callbacks.agreed(
+                context.channel(),
+                node,
+                peerLevel,
+                requiresTls,
+                Objects.requireNonNull(process),
+                proven);
         // The handshake is complete. Removing this decoder passes any bytes that it has already
         // buffered to the next handler in the pipeline.
         context.pipeline().remove(this);

@@ -10,6 +10,7 @@ import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.handler.codec.CorruptedFrameException;
 import io.netty.handler.ssl.SslHandler;
 import io.waystation.spi.NodeId;
+import io.waystation.transport.features.NodeFeatures;
 import io.waystation.transport.tls.TlsService;
 
 import org.jspecify.annotations.Nullable;
@@ -25,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
@@ -51,19 +53,20 @@ final class Link extends ChannelInboundHandlerAdapter {
     private static final byte OPENED = 1;
     private static final byte CLOSED = 2;
 
-    /**
-     * A liveness check, answered with {@link #PONG}. It is sent only to a peer that has sent a
-     * {@link Greeting}.
-     */
+    /** A liveness check, answered with {@link #PONG}. */
     private static final byte PING = 3;
 
     private static final byte PONG = 4;
 
-    /** The proof of a new cluster secret, which exists only from feature level 4. */
+    /** The proof of a new cluster secret. */
     private static final byte PROOF = 5;
 
     private static final int CHANNELS_MAX = 4096;
     private static final int NAME_CHARS_MAX = 120;
+
+    /** The channels by which nodes learn of each other and of their feature levels. */
+    private static final Set<String> NEGOTIATION =
+            Set.of(NodeDiscovery.CHANNEL, AddressExchange.CHANNEL, NodeFeatures.CHANNEL);
 
     private final Channel channel;
     private final NodeId peer;
@@ -105,6 +108,7 @@ final class Link extends ChannelInboundHandlerAdapter {
     private @Nullable MessageCipher cipher;
     private @Nullable Future<?> heartbeatTask;
     private boolean isClosed;
+    private boolean holdsChannels;
     private boolean isIdle;
     private int idleIntervals;
 
@@ -133,16 +137,34 @@ final class Link extends ChannelInboundHandlerAdapter {
         return peer;
     }
 
-    /**
-     * Returns the identity of the peer's process, or null if the peer runs an earlier release that
-     * does not report it.
-     */
-    @Nullable PeerProcess process() {
-        return process;
+    PeerProcess process() {
+        return Objects.requireNonNull(process);
     }
 
-    void identify(@Nullable PeerProcess identified) {
+    void identify(PeerProcess identified) {
         process = identified;
+    }
+
+    /** Sets whether all channels but those of the negotiation wait for {@link #admit}. */
+    void holdChannels(boolean holds) {
+        holdsChannels = holds;
+    }
+
+    /** Connects the channels that were held. */
+    void admit() {
+        List<ChannelEndpoint> held = switchboard.endpoints().stream().filter(this::isHeld).toList();
+        holdsChannels = false;
+        held.forEach(this::opened);
+    }
+
+    private boolean isHeld(ChannelEndpoint end) {
+        return holdsChannels && !NEGOTIATION.contains(end.name());
+    }
+
+    /** Logs why the peer is refused, and closes the connection. */
+    void refuse(String reason) {
+        refusals.add(channel, reason);
+        close("it is refused");
     }
 
     /** Continues the handshake's exchange of proofs. Call it before the link is registered. */
@@ -252,6 +274,9 @@ final class Link extends ChannelInboundHandlerAdapter {
     }
 
     private void announce(byte type, ChannelEndpoint end) {
+        if (isHeld(end)) {
+            return;
+        }
         byte[] name = end.name().getBytes(StandardCharsets.UTF_8);
         control(
                 ByteBuffer.allocate(1 + Integer.BYTES + name.length)
@@ -271,7 +296,7 @@ final class Link extends ChannelInboundHandlerAdapter {
     private void connect(ChannelEndpoint end) {
         Integer number = remoteEndpoints.get(end.name());
         boolean isAllowed = isEncrypted() || !end.name().equals(TlsService.CHANNEL);
-        if (number != null && !isClosed && isAllowed) {
+        if (number != null && !isClosed && isAllowed && !isHeld(end)) {
             Route route = new Route(end, this, number, end.isConfidential() ? cipher : null);
             routes.put(end.number(), route);
             end.connected(peer, route);

@@ -21,7 +21,7 @@ import java.util.function.Consumer;
  */
 final class NodeDiscovery implements ChannelListener {
     private static final Logger LOG = LoggerFactory.getLogger(NodeDiscovery.class);
-    private static final String CHANNEL = "nodes";
+    static final String CHANNEL = "nodes";
 
     private final ClusterNodes nodes;
     private final Consumer<NodeId> onDiscovered;

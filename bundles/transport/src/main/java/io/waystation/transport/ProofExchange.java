@@ -73,9 +73,7 @@ final class ProofExchange {
         cipher = new MessageCipher(sendKey(), receiveKey());
     }
 
-    /**
-     * Returns the cipher of confidential channels; null with TLS or a peer of an earlier release.
-     */
+    /** Returns the cipher of confidential channels; null with TLS . */
     @Nullable MessageCipher cipher() {
         return cipher;
     }

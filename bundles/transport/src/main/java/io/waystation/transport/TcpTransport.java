@@ -154,7 +154,8 @@ public final class TcpTransport extends BareTransport implements ChannelSuspensi
      */
     static TcpTransport start(
             ClusterNodes nodes, InetSocketAddress address, String secret, int idleTimeoutMs) {
-        return start(nodes, address, secret, idleTimeoutMs, new PeerLevels(() -> FeatureLevel.V1));
+        return start(
+                nodes, address, secret, idleTimeoutMs, new PeerLevels(() -> FeatureLevel.BASE));
     }
 
     /**
@@ -328,7 +329,7 @@ public final class TcpTransport extends BareTransport implements ChannelSuspensi
                 NodeId peer,
                 FeatureLevel supported,
                 boolean requiredTls,
-                @Nullable PeerProcess process,
+                PeerProcess process,
                 ProofExchange proofs) {
             unauthenticated.remove(channel);
             Link link =
@@ -348,9 +349,13 @@ public final class TcpTransport extends BareTransport implements ChannelSuspensi
                                     0,
                                     Frames.LENGTH_BYTES),
                             link);
+            // Only a peer with the latest release is known to have converted its data.
+            link.holdChannels(!supported.isAtLeast(FeatureLevel.LATEST));
             registry.add(link);
-            Runnable onClose =
-                    checks.levels().connected(peer, supported, () -> disconnect(channel));
+            PeerLevels.Connection connection =
+                    new PeerLevels.Connection(
+                            supported, () -> disconnect(channel), link::admit, link::refuse);
+            Runnable onClose = checks.levels().connected(peer, connection);
             channel.closeFuture().addListener(closed -> onClose.run());
         }
 

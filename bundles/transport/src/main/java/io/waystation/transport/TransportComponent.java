@@ -194,12 +194,23 @@ public final class TransportComponent
                         Path.of(settings.data_folder()).resolve("cluster-nodes"),
                         settings.cluster_nodes());
         nodes.addRecorded(features.recordedPeers());
-        return TcpTransport.start(
-                nodes,
-                new InetSocketAddress(settings.bind_address(), settings.transport_port()),
-                secrets,
-                TcpTransport.IDLE_TIMEOUT_MS,
-                checks);
+        TcpTransport tcp =
+                TcpTransport.start(
+                        nodes,
+                        new InetSocketAddress(settings.bind_address(), settings.transport_port()),
+                        secrets,
+                        TcpTransport.IDLE_TIMEOUT_MS,
+                        checks);
+        if (features.isConversionDue()) {
+            tcp.probePeers();
+            try {
+                features.convert();
+            } catch (WaystationException e) {
+                tcp.close();
+                throw e;
+            }
+        }
+        return tcp;
     }
 
     /**

@@ -15,9 +15,6 @@ import io.waystation.internal.tls.TlsFiles;
 import io.waystation.internal.tls.TlsIdentity;
 import io.waystation.internal.tls.TlsStatus;
 import io.waystation.spi.WaystationException;
-import io.waystation.spi.cluster.ClusterFeatures;
-import io.waystation.spi.cluster.ClusterId;
-import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.transport.TlsNodes.Node;
 
 import org.junit.jupiter.api.AfterEach;
@@ -196,15 +193,6 @@ class CertificateVerificationTest {
         assertRefused(reason, () -> node.tls().admin().prepareAuthority(company));
 
         assertEquals(1, node.status().authorities().size());
-    }
-
-    @Test
-    void nameConstraintsRequireFeatureLevel3() throws Exception {
-        nodes.features = ClusterFeatures.fixed(FeatureLevel.V2, new ClusterId("test"));
-        TlsIdentity company = authority("", CONSTRAINTS);
-        Node node = nodes.start("n2", ENFORCING);
-
-        assertRefused("feature level 3", () -> node.tls().admin().prepareAuthority(company));
     }
 
     @Test

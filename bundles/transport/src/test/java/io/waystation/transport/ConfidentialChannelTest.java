@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.netty.handler.codec.CorruptedFrameException;
 import io.waystation.internal.transport.NodeChannel;
@@ -60,22 +59,6 @@ final class ConfidentialChannelTest {
         }
     }
 
-    @Test
-    void sendsPlaintextToAnEarlierRelease() throws IOException {
-        try (RawPeer peer = new RawPeer(cluster.start("n2", 0).port())) {
-            Credentials credentials = new Credentials(N1, Cluster.SECRET);
-            byte[] hello = credentials.hello();
-            ByteBuffer.wrap(hello).putShort(Integer.BYTES, (short) 2);
-            peer.send(hello);
-            peer.send(credentials.proof(Side.INITIATOR, hello, peer.receiveHello()));
-            peer.send(Handshake.AGREED);
-            peer.receive(Credentials.PROOF_BYTES + 1);
-            ByteBuffer frame = frameSentTo(peer);
-            assertEquals(PEER_ENDPOINT, frame.getInt());
-            assertEquals(SECRET_TEXT, UTF_8.decode(frame).toString());
-        }
-    }
-
     /** Sends the secret to the peer, and returns its frame from the endpoint id on. */
     private ByteBuffer frameSentTo(RawPeer peer) throws IOException {
         NodeChannel channel = cluster.transport("n2").openConfidential("c", listener);
@@ -85,8 +68,7 @@ final class ConfidentialChannelTest {
         listener.await("+n1");
         assertTrue(channel.send(N1, Cluster.text(SECRET_TEXT)));
         while (true) {
-            int length = ByteBuffer.wrap(peer.receive(Frames.LENGTH_BYTES)).getInt();
-            ByteBuffer frame = ByteBuffer.wrap(peer.receive(length)).position(Integer.BYTES);
+            ByteBuffer frame = peer.receiveFrame();
             if (frame.getInt(Integer.BYTES) != Frames.CONTROL) {
                 return frame;
             }

@@ -21,7 +21,6 @@ import org.junit.jupiter.api.io.TempDir;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -41,8 +40,8 @@ final class FeatureNegotiationTest {
 
     private static final int TIMEOUT_MS = 60_000;
     private static final String ALL = "n1,n2,n3";
-    private static final String LEVEL_TWO =
-            "stage=MEMBER\nfeatureLevel=2\nclusterId=abc-1\ncreatedMs=5\n";
+    private static final String UNFINALIZED =
+            "stage=MEMBER\nfeatureLevel=6\nclusterId=abc-1\ncreatedMs=5\n";
 
     private final Path homes;
     private final Map<String, TcpTransport> transports = new TreeMap<>();
@@ -65,20 +64,20 @@ final class FeatureNegotiationTest {
         NodeFeatures standalone = open("n1", true);
         assertEquals(FeatureLevel.LATEST, standalone.level());
         ClusterId id = standalone.clusterId().orElseThrow();
-        addOldData("n1");
+        Files.createDirectories(homes.resolve("n1/groups"));
         assertEquals(Optional.of(id), open("n1", true).clusterId());
         assertEquals(Optional.of(id), start("n1", "n1").clusterId());
     }
 
     @Test
-    void upgradedStandaloneNodeStaysAtLevelOneUntilFinalized() throws IOException {
+    void upgradedStandaloneNodeStaysAtItsLevelUntilFinalized() throws IOException {
         addOldData("n1");
-        assertEquals(FeatureLevel.V1, open("n1", true).level());
+        assertEquals(FeatureLevel.BASE, open("n1", true).level());
         NodeFeatures node = open("n1", true);
         assertFails(
-                "waystation cluster finalize-upgrade", () -> node.require(FeatureLevel.V2, "This"));
+                "waystation cluster finalize-upgrade", () -> node.require(FeatureLevel.V7, "This"));
         node.finalizeUpgrade(Set.of());
-        assertTrue(open("n1", true).isUpgradedFromFirstRelease());
+
         assertEquals(FeatureLevel.LATEST, open("n1", true).level());
     }
 
@@ -87,7 +86,8 @@ final class FeatureNegotiationTest {
         start("n3", ALL);
         NodeFeatures second = start("n2", ALL);
         awaitReachable(second, 2);
-        assertFails("has not joined", () -> second.require(FeatureLevel.V2, "This"));
+        assertFails("has not joined", () -> second.require(FeatureLevel.V7, "This"));
+        assertEquals(FeatureLevel.BASE, second.level());
         start("n1", ALL);
         ClusterId id = awaitOneId();
         assertFalse(second.isUpgradedFromFirstRelease());
@@ -103,7 +103,7 @@ final class FeatureNegotiationTest {
         awaitReachable(second, 2);
         assertFails("n1 is unreachable", () -> second.finalizeUpgrade(Set.of()));
         assertFails("n9 is not a member", () -> second.finalizeUpgrade(Set.of(new NodeId("n9"))));
-        assertEquals(FeatureLevel.V1, second.level());
+        assertEquals(FeatureLevel.BASE, second.level());
 
         second.finalizeUpgrade(Set.of(new NodeId("n1")));
         ClusterId id = third.clusterId().orElseThrow();
@@ -118,9 +118,9 @@ final class FeatureNegotiationTest {
         NodeFeatures member = start("n2", "n2");
         assertEquals(FeatureLevel.LATEST, open("n1", true).level());
         NodeFeatures joining = start("n1", "n1,n2");
-        await(() -> joining.refusal(FeatureLevel.V2, "This").contains("finalize-upgrade"));
-        assertEquals(FeatureLevel.V1, joining.level());
-        assertEquals(FeatureLevel.V1, member.level());
+        await(() -> !joining.isJoining());
+        assertEquals(FeatureLevel.BASE, joining.level());
+        assertEquals(FeatureLevel.BASE, member.level());
     }
 
     @Test
@@ -130,12 +130,12 @@ final class FeatureNegotiationTest {
         start("n2", "n1,n2");
         stopAll();
         assertEquals(FeatureLevel.LATEST, start("n2", "n1,n2").peers().required());
-        try (RawPeer peer = connectAsFirstRelease()) {
+        try (RawPeer peer = connectAsLastRelease()) {
             assertTrue(peer.isClosed());
         }
         stopAll();
         Files.delete(log);
-        assertEquals(FeatureLevel.V1, open("n2", false).peers().required());
+        assertEquals(FeatureLevel.BASE, open("n2", false).peers().required());
     }
 
     @Test
@@ -151,7 +151,6 @@ final class FeatureNegotiationTest {
         awaitReachable(member, 2);
         member.finalizeUpgrade(Set.of());
         awaitOneId();
-        assertTrue(nodes.values().stream().allMatch(NodeFeatures::isUpgradedFromFirstRelease));
     }
 
     @Test
@@ -159,15 +158,15 @@ final class FeatureNegotiationTest {
         open("n1", true);
         Files.createDirectories(homes.resolve("n1/groups/g1"));
         Files.writeString(homes.resolve("n1/left-group"), "g1");
-        assertEquals(FeatureLevel.V1, open("n1", false).peers().required());
+        assertEquals(FeatureLevel.BASE, open("n1", false).peers().required());
     }
 
     @Test
     void nodeOfAnotherClusterBlocksFinalization() throws IOException {
         start("n1", "n1");
         stopAll();
-        // Remove the confirmation of the cluster id from the state file, to simulate a file written
-        // at feature level 2. Nodes stay connected if their cluster ids differ but are unconfirmed.
+        // Remove the confirmation of the cluster id, as in a converted cluster.
+        // Nodes stay connected if their cluster ids differ but are unconfirmed.
         Path file = homes.resolve("n1/cluster.properties");
         Files.writeString(file, Files.readString(file).replaceAll("confirmedId=.*\n", ""));
         start("n2", "n2");
@@ -178,18 +177,19 @@ final class FeatureNegotiationTest {
 
     @Test
     void oldNodeBlocksFinalizationAndCannotConnectAfterIt() throws IOException {
+        addOldData("n2");
         NodeFeatures node = start("n2", "n1,n2");
         Set<NodeId> old = Set.of(new NodeId("n1"));
-        try (RawPeer peer = connectAsFirstRelease()) {
-            peer.send(Handshake.AGREED);
-            awaitReachable(node, 2);
+        try (RawPeer peer = connectAsLastRelease()) {
+            admit(peer);
+            await(() -> !node.status(old).blockers().isEmpty());
             assertFails("n1 runs an older release", () -> node.finalizeUpgrade(old));
-            assertEquals(FeatureLevel.V1, node.level());
+            assertEquals(FeatureLevel.BASE, node.level());
         }
-        awaitReachable(node, 1);
+        await(() -> node.status(old).blockers().isEmpty());
         node.finalizeUpgrade(old);
         try (LogLines log = new LogLines();
-                RawPeer peer = connectAsFirstRelease()) {
+                RawPeer peer = connectAsLastRelease()) {
             assertTrue(peer.isClosed());
             assertEquals(1, log.with("(node n1) runs an older release").size());
         }
@@ -200,9 +200,8 @@ final class FeatureNegotiationTest {
         start("n0", "n0");
         stopAll();
         NodeFeatures joining = start("n2", "n0,n1,n2");
-        try (RawPeer peer = connectAsFirstRelease()) {
-            peer.send(Handshake.AGREED);
-            awaitReachable(joining, 2);
+        try (RawPeer peer = connectAsLastRelease()) {
+            admit(peer);
             start("n0", "n0,n2");
             awaitOneId();
             assertEquals(
@@ -236,77 +235,43 @@ final class FeatureNegotiationTest {
     }
 
     @Test
-    void readsTheFileAsTheSecondReleaseWroteIt() throws IOException {
-        Files.writeString(
-                Files.createDirectories(homes.resolve("n1")).resolve("cluster.properties"),
-                "stage=FINALIZED\nfeatureLevel=2\nclusterId=abc-1\ncreatedMs=5\n");
-        assertEquals(Optional.of(new ClusterId("abc-1")), open("n1", false).clusterId());
-    }
-
-    @Test
-    void clusterAtLevelTwoKeepsItsFilesUntilFinalizedAndItsIdAfterwards() throws IOException {
-        addLevelTwoData("n1", "n2");
+    void upgradedClusterKeepsItsFilesUntilFinalizedAndItsIdAfterwards() throws IOException {
+        addOldData("n1", "n2");
         NodeFeatures third = start("n3", ALL);
         NodeFeatures second = start("n2", ALL);
         start("n1", ALL);
         awaitReachable(second, 3);
         await(() -> third.clusterId().isPresent());
         for (String name : nodes.keySet()) {
-            // The state files must keep the level 2 format, so that the nodes can still be
+            // The state files must keep their format, so that the nodes can still be
             // downgraded.
             assertTrue(
                     Files.readString(homes.resolve(name).resolve("cluster.properties"))
-                            .endsWith(LEVEL_TWO),
+                            .endsWith(UNFINALIZED),
                     name);
         }
-        assertFails("cluster is at level 2", () -> third.require(FeatureLevel.V3, "This"));
+        assertFails("cluster is at level 6", () -> third.require(FeatureLevel.V7, "This"));
 
         second.finalizeUpgrade(Set.of());
         assertEquals(new ClusterId("abc-1"), awaitOneId());
     }
 
-    @Test
-    void nodeOfTheSecondReleaseIsAPeerUntilFinalization() throws IOException {
-        addLevelTwoData("n2");
-        NodeFeatures node = start("n2", "n1,n2");
-        Set<NodeId> old = Set.of(new NodeId("n1"));
-        try (RawPeer peer = connectAs(FeatureLevel.V2)) {
-            peer.send(Handshake.AGREED);
-            await(() -> !node.status(old).blockers().isEmpty());
-            assertFails(
-                    "n1 runs an older release (feature level 2)", () -> node.finalizeUpgrade(old));
-        }
-        await(() -> node.status(old).blockers().isEmpty());
-        node.finalizeUpgrade(old);
-        try (RawPeer peer = connectAs(FeatureLevel.V2)) {
-            assertTrue(peer.isClosed());
-        }
+    private static void admit(RawPeer peer) throws IOException {
+        peer.exchangeGreetings();
+        peer.send(Handshake.AGREED);
+        peer.receive(1);
     }
 
-    private void addLevelTwoData(String... names) throws IOException {
-        addOldData(names);
-        for (String name : names) {
-            Files.writeString(homes.resolve(name).resolve("cluster.properties"), LEVEL_TWO);
-        }
-    }
-
-    private RawPeer connectAsFirstRelease() throws IOException {
-        return connectAs(FeatureLevel.V1);
-    }
-
-    private RawPeer connectAs(FeatureLevel supported) throws IOException {
+    private RawPeer connectAsLastRelease() throws IOException {
         RawPeer peer = new RawPeer(port("n2"));
-        Credentials credentials = new Credentials(new NodeId("n1"), Cluster.SECRET);
-        byte[] hello = credentials.hello();
-        ByteBuffer.wrap(hello).putShort(Integer.BYTES, (short) supported.number());
-        peer.send(hello);
-        peer.send(credentials.proof(Credentials.Side.INITIATOR, hello, peer.receiveHello()));
+        peer.prove(new NodeId("n1"), Cluster.SECRET, FeatureLevel.BASE);
         return peer;
     }
 
     private void addOldData(String... names) throws IOException {
         for (String name : names) {
             Files.createDirectories(homes.resolve(name).resolve("groups"));
+            Files.writeString(homes.resolve(name).resolve("cluster.properties"), UNFINALIZED);
         }
     }
 

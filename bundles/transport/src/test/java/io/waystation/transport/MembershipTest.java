@@ -86,7 +86,7 @@ final class MembershipTest {
         assertTrue(homes.start("n1").features().isRejoining());
         await(() -> Homes.read(stateFile("n1")).contains("stage=MEMBER"));
         await(() -> id("n1").equals(id("n2")));
-        assertEquals(new FeatureLevel(level), features("n1").level());
+        assertEquals(FeatureLevel.BASE, features("n1").level());
     }
 
     @Test

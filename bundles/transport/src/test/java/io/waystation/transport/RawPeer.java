@@ -3,6 +3,7 @@ package io.waystation.transport;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.waystation.spi.NodeId;
+import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.transport.Credentials.Side;
 
 import java.io.DataInputStream;
@@ -13,9 +14,7 @@ import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
 import java.util.concurrent.TimeUnit;
 
-/**
- * The initiating end of a connection on a plain socket, with which a test can send arbitrary bytes.
- */
+/** One end of a connection on a plain socket, with which a test can send arbitrary bytes. */
 final class RawPeer implements AutoCloseable {
     private final Socket socket;
     private final DataInputStream in;
@@ -25,7 +24,11 @@ final class RawPeer implements AutoCloseable {
     }
 
     RawPeer(String host, int port) throws IOException {
-        socket = new Socket(host, port);
+        this(new Socket(host, port));
+    }
+
+    RawPeer(Socket socket) throws IOException {
+        this.socket = socket;
         socket.setSoTimeout((int) TimeUnit.SECONDS.toMillis(RecordingListener.TIMEOUT_S));
         in = new DataInputStream(socket.getInputStream());
     }
@@ -40,6 +43,12 @@ final class RawPeer implements AutoCloseable {
         return received;
     }
 
+    /** Returns the next frame from its endpoint id on. */
+    ByteBuffer receiveFrame() throws IOException {
+        int length = ByteBuffer.wrap(receive(Frames.LENGTH_BYTES)).getInt();
+        return ByteBuffer.wrap(receive(length)).position(Integer.BYTES);
+    }
+
     byte[] receiveHello() throws IOException {
         byte[] head = receive(Integer.BYTES + Short.BYTES + Credentials.CHALLENGE_BYTES + 1);
         byte[] id = receive(head[head.length - 1]);
@@ -51,10 +60,20 @@ final class RawPeer implements AutoCloseable {
      * so that a test can replay them.
      */
     byte[][] prove(NodeId self, String secret) throws IOException {
+        return prove(self, secret, FeatureLevel.LATEST);
+    }
+
+    byte[][] prove(NodeId self, String secret, FeatureLevel supported) throws IOException {
+        return prove(Side.INITIATOR, self, secret, supported);
+    }
+
+    byte[][] prove(Side side, NodeId self, String secret, FeatureLevel supported)
+            throws IOException {
         Credentials credentials = new Credentials(self, secret);
         byte[] hello = credentials.hello();
+        ByteBuffer.wrap(hello).putShort(Integer.BYTES, (short) supported.number());
         send(hello);
-        byte[] proof = credentials.proof(Side.INITIATOR, hello, receiveHello());
+        byte[] proof = credentials.proof(side, hello, receiveHello());
         send(proof);
         return new byte[][] {hello, proof};
     }
@@ -72,6 +91,10 @@ final class RawPeer implements AutoCloseable {
      */
     void greet(NodeId self) throws IOException {
         prove(self, Cluster.SECRET);
+        exchangeGreetings();
+    }
+
+    void exchangeGreetings() throws IOException {
         receive(Credentials.PROOF_BYTES);
         send(new Greeting(1, 0, 0, false, "").encode());
         receive(ByteBuffer.wrap(receive(Short.BYTES)).getShort());

@@ -91,7 +91,7 @@ final class TlsNodes implements AutoCloseable {
                         new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                         secret,
                         180_000,
-                        new PeerLevels(() -> FeatureLevel.V1),
+                        new PeerLevels(() -> FeatureLevel.BASE),
                         tls.peers());
         RecordingListener links = new RecordingListener();
         transport.open("links", links);

@@ -3,7 +3,6 @@ package io.waystation.drlink;
 import io.waystation.internal.log.Lineage;
 import io.waystation.internal.site.LogPoint;
 import io.waystation.internal.site.LogSource;
-import io.waystation.spi.cluster.FeatureLevel;
 
 /**
  * Finds the longest common prefix of this replica's log and the other site's log. Equal positions
@@ -22,7 +21,7 @@ record ForkSearch(LinkContext context, ReplicaView other) {
         if (own.endPosition() == 0) {
             return 0;
         }
-        if (!own.epochs().isEmpty() && other.status().featureLevel() >= FeatureLevel.V3.number()) {
+        if (!own.epochs().isEmpty()) {
             Lineage.Comparison comparison = own.compare(other.remote().lineage(context.name()));
             if (comparison.relation() != Lineage.Relation.UNKNOWN) {
                 return comparison.commonPosition() > 0 ? comparison.commonPosition() : UNKNOWN;

@@ -153,6 +153,8 @@ final class GroupLink implements AutoCloseable {
             failover.promoteIfPrimaryIsLost();
         }
         newGroups.claimIfSurvivor(own);
+        // This comes last, because the epochs and leases of such a site still count.
+        context.peer().ifPresent(ReplicaView::requireSupported);
     }
 
     private void linkIfNew(SiteStatus own, SiteStatus peer) {

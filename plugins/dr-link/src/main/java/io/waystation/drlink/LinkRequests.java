@@ -103,7 +103,6 @@ record LinkRequests(
                 links.values().stream()
                         .map(link -> link.report(host.failureDetectionMs().getAsInt()))
                         .toList(),
-                true,
                 voter.promises());
     }
 
@@ -112,6 +111,7 @@ record LinkRequests(
     }
 
     private static void stream(LinkContext context, PacketReader in, PacketWriter out) {
+        context.peer().ifPresent(ReplicaView::requireSupported);
         RecordSender.serve(
                 context.group(), context.mirror(), () -> context.workers().pause(0), in, out);
     }

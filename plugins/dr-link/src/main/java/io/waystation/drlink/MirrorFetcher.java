@@ -1,8 +1,6 @@
 package io.waystation.drlink;
 
-import io.waystation.drlink.protocol.Bandwidth;
 import io.waystation.drlink.stream.MirrorAppender;
-import io.waystation.drlink.stream.RecordFeed;
 import io.waystation.drlink.stream.RecordReceiver;
 import io.waystation.internal.site.LogPoint;
 import io.waystation.internal.site.LogSource;
@@ -14,7 +12,6 @@ import io.waystation.internal.site.SiteStatus;
 import io.waystation.spi.Check;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
-import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.spi.text.Text;
 
 import org.jspecify.annotations.Nullable;
@@ -78,7 +75,7 @@ final class MirrorFetcher {
         if (own == null || source == null || !shouldFollow(own, source)) {
             return;
         }
-        checkFeatureLevel(own, source.status());
+        checkFeatureLevel(own, source);
         if (isUnrelated(own, source.status())) {
             replaceIfUnused(own, source);
             return;
@@ -94,7 +91,7 @@ final class MirrorFetcher {
         }
         MirrorAppender appender =
                 new MirrorAppender(context.group().authority(), after, onProgress);
-        try (RecordFeed feed = open(own, source, appender)) {
+        try (RecordReceiver feed = open(own, source, appender)) {
             for (Optional<LogSource.Read> read = feed.next();
                     read.isPresent();
                     read = feed.next()) {
@@ -115,23 +112,14 @@ final class MirrorFetcher {
         appender.drain();
     }
 
-    /** Opens a stream, or fetches one batch at a time from a site below feature level 3. */
-    private RecordFeed open(SiteStatus own, ReplicaView source, MirrorAppender appender) {
-        Bandwidth bandwidth = context.bandwidth();
-        if (source.status().featureLevel() >= FeatureLevel.V3.number()) {
-            return new RecordReceiver(
-                    context.group(),
-                    own.epoch(),
-                    new RecordReceiver.Primary(source.remote().client(), bandwidth, SILENCE_MS),
-                    appender,
-                    () -> context.workers().pause(0) && isUnchanged(own, source));
-        }
-        return () ->
-                context.workers().pause(bandwidth.delayMs()) && isUnchanged(own, source)
-                        ? Optional.of(
-                                source.remote()
-                                        .fetch(context.name(), appender.received(), bandwidth))
-                        : Optional.empty();
+    private RecordReceiver open(SiteStatus own, ReplicaView source, MirrorAppender appender) {
+        return new RecordReceiver(
+                context.group(),
+                own.epoch(),
+                new RecordReceiver.Primary(
+                        source.remote().client(), context.bandwidth(), SILENCE_MS),
+                appender,
+                () -> context.workers().pause(0) && isUnchanged(own, source));
     }
 
     /**
@@ -203,7 +191,9 @@ final class MirrorFetcher {
                         .isPresent();
     }
 
-    static void checkFeatureLevel(SiteStatus own, SiteStatus source) {
+    static void checkFeatureLevel(SiteStatus own, ReplicaView primary) {
+        primary.requireSupported();
+        SiteStatus source = primary.status();
         Check.input(
                 own.featureLevel() >= source.featureLevel(),
                 "The primary is at feature level %s and the mirror at level %s. Upgrade and"

@@ -9,7 +9,6 @@ import io.waystation.internal.site.SiteConfiguration;
 import io.waystation.internal.site.SiteEpoch;
 import io.waystation.internal.site.SiteStatus;
 import io.waystation.spi.alarm.ReplicaAlarm;
-import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.spi.text.Text;
 
 import org.slf4j.Logger;
@@ -73,7 +72,6 @@ final class ModeMonitor implements ModeController.Log, AutoCloseable {
                                         options.configuration().mirrorTimeoutMs())),
                         new ModeController.Peers(
                                 context.mirror().latest(epoch).orElse(null),
-                                obstacle(own),
                                 options.witness() == null
                                         || lease.isWaived(epoch, own.synchronousFrom()),
                                 options.witness() == null
@@ -116,40 +114,7 @@ final class ModeMonitor implements ModeController.Log, AutoCloseable {
 
     /** Returns the ballot with which to renew the lease. */
     Ballot grant(SiteStatus own, long bytesLimit) {
-        // An extended ballot makes the voters store a format that earlier releases cannot read. A
-        // lineage proves that both sites have reached level 3, even if the mirror is down.
-        boolean isExtended =
-                own.isSynchronous()
-                        || areSitesAtLevel3(own)
-                        || !context.group().source().lineage().epochs().isEmpty();
-        return isExtended
-                ? controller.grant(own, bytesLimit, context.options().limits().leaseNs())
-                : new Ballot(Ballot.Motion.GRANT, epoch.logId(), epoch.number(), bytesLimit);
-    }
-
-    private boolean areSitesAtLevel3(SiteStatus own) {
-        return isAtLevel3(own)
-                && context.lastKnownPeer().filter(peer -> isAtLevel3(peer.status())).isPresent();
-    }
-
-    private static boolean isAtLevel3(SiteStatus status) {
-        return status.featureLevel() >= FeatureLevel.V3.number();
-    }
-
-    private Text obstacle(SiteStatus own) {
-        if (!isAtLevel3(own)
-                || context.lastKnownPeer().filter(peer -> !isAtLevel3(peer.status())).isPresent()) {
-            return Text.of(
-                    "SYNC_NEEDS_FEATURE_LEVEL",
-                    "The mode sync needs feature level 3: run 'waystation cluster finalize-upgrade'"
-                            + " at the mirror site, then at the primary.");
-        }
-        return context.topology().recentReports(LinkOptions.WITNESS).stream()
-                        .anyMatch(witness -> !witness.knowsSync())
-                ? Text.of(
-                        "SYNC_NEEDS_WITNESS_UPGRADE",
-                        "The witness runs a release without the mode sync: upgrade it.")
-                : Text.EMPTY;
+        return controller.grant(own, bytesLimit, context.options().limits().leaseNs());
     }
 
     private void updateAlarms(SiteStatus own) {

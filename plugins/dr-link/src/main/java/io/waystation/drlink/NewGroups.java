@@ -134,8 +134,7 @@ final class NewGroups {
                     .ifPresent(witness ->
                             witness.assignLog(context.name(), own.epoch().logId(), true));
         } catch (WaystationException e) {
-            // A witness that runs an earlier release rejects this request. That is harmless,
-            // because with such a witness neither site can make itself the primary of a new group.
+            // The registration is repeated.
             LOG.debug("The witness did not record the log of group {}", context.name(), e);
         }
     }

@@ -6,6 +6,8 @@ import io.waystation.drlink.protocol.RemoteNode;
 import io.waystation.internal.site.SiteEpoch;
 import io.waystation.internal.site.SiteRole;
 import io.waystation.internal.site.SiteStatus;
+import io.waystation.spi.Check;
+import io.waystation.spi.cluster.FeatureLevel;
 
 import java.util.Objects;
 
@@ -58,5 +60,15 @@ record ReplicaView(
     /** Returns whether the replica is a mirror in this epoch. */
     boolean mirrors(SiteEpoch epoch) {
         return isOpen() && status().role() == SiteRole.MIRROR && status().epoch().equals(epoch);
+    }
+
+    /** Refuses an open replica whose site has not been finalized with the last release. */
+    void requireSupported() {
+        Check.input(
+                status().featureLevel() >= FeatureLevel.BASE.number(),
+                "Site %s is still at feature level %s, and is not mirrored. %s",
+                node().site(),
+                status().featureLevel(),
+                FeatureLevel.WAYS_FORWARD);
     }
 }

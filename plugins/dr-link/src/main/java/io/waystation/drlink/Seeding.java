@@ -11,7 +11,6 @@ import io.waystation.spi.Check;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
-import io.waystation.spi.cluster.FeatureLevel;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -268,7 +267,7 @@ final class Seeding implements AutoCloseable {
                     neighbour,
                     neighbour.stagedSnapshot(context.name()),
                     new Bandwidth(0),
-                    reuse(context.status(), SnapshotAssembly.Numbering.SOURCE));
+                    reuse(SnapshotAssembly.Numbering.SOURCE));
         }
         if (!Collections.min(context.group().members()).equals(context.options().node())) {
             return null;
@@ -280,21 +279,18 @@ final class Seeding implements AutoCloseable {
                 "Site %s has an unrelated log. Check dr.nodes, or replace the mirror with %s",
                 primary.node().site(),
                 Advice.reseed(context.options().site(), context.name()));
-        MirrorFetcher.checkFeatureLevel(own, primary.status());
+        MirrorFetcher.checkFeatureLevel(own, primary);
         return new SnapshotDownload(
                 context,
                 primary.remote(),
                 primary.remote().createSnapshot(context.name()),
                 context.bandwidth(),
-                reuse(primary.status(), SnapshotAssembly.Numbering.LOCAL));
+                reuse(SnapshotAssembly.Numbering.LOCAL));
     }
 
-    /** Returns null if all files must be copied, because a site below level 3 serves only files. */
-    private SnapshotDownload.@Nullable Reuse reuse(
-            SiteStatus sourceSite, SnapshotAssembly.Numbering numbering) {
-        return sourceSite.featureLevel() >= FeatureLevel.V3.number() && failures < FAILURES_MAX
-                ? new SnapshotDownload.Reuse(numbering, sourceSite.featureLevel())
-                : null;
+    /** Returns null if all files must be copied. */
+    private SnapshotAssembly.@Nullable Numbering reuse(SnapshotAssembly.Numbering numbering) {
+        return failures < FAILURES_MAX ? numbering : null;
     }
 
     private void requireAllMembers(List<ReplicaView> replicas) {

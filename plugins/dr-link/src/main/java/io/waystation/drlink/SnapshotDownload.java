@@ -35,7 +35,7 @@ final class SnapshotDownload implements AutoCloseable {
     private final SnapshotManifest manifest;
     private final Bandwidth bandwidth;
     private final Path directory;
-    private final @Nullable Reuse reuse;
+    private final SnapshotAssembly.@Nullable Numbering reuse;
     private @Nullable SnapshotAssembly assembly;
     private boolean isPlanned;
     private long copiedBytes;
@@ -43,20 +43,17 @@ final class SnapshotDownload implements AutoCloseable {
     private int file;
     private long offset;
 
-    /** How frames are numbered if local records are reused, and the feature level of the source. */
-    record Reuse(SnapshotAssembly.Numbering numbering, int featureLevel) {}
-
     /**
      * Creates a download.
      *
-     * @param reuse null to copy all files
+     * @param reuse how frames are numbered if local records are reused, or null to copy all files
      */
     SnapshotDownload(
             LinkContext context,
             RemoteNode source,
             SnapshotManifest manifest,
             Bandwidth bandwidth,
-            @Nullable Reuse reuse) {
+            SnapshotAssembly.@Nullable Numbering reuse) {
         this.context = context;
         this.reuse = reuse;
         this.source = source;
@@ -114,12 +111,8 @@ final class SnapshotDownload implements AutoCloseable {
         if (reuse != null) {
             SnapshotLog log =
                     new RemoteSnapshotLog(
-                            source.client(),
-                            context.name(),
-                            manifest.id(),
-                            bandwidth,
-                            reuse.featureLevel);
-            assembly = seed.assemble(log, reuse.numbering).orElse(null);
+                            source.client(), context.name(), manifest.id(), bandwidth);
+            assembly = seed.assemble(log, reuse).orElse(null);
         }
         if (assembly == null) {
             seed.discardReusable();

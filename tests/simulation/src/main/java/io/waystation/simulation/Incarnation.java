@@ -56,7 +56,6 @@ final class Incarnation
             new GroupSetup.Pending(
                     List.of(1L, 5L, 10L),
                     3_600_000,
-                    1 << 20,
                     new GroupSetup.Transactions(50, 100, CHECKS_MAX, HALF_AGE_MS_MAX));
 
     /**
@@ -250,12 +249,6 @@ final class Incarnation
     public void onUnreadable(long position) {
         throw new Violation(
                 Rule.GROUP_LIVES, "the pending message at " + position + " cannot be read");
-    }
-
-    @Override
-    public void onTrimHeld(long keptBytes) {
-        // No action is needed. Postponing the deletion of old log data affects only disk usage,
-        // which is not checked here.
     }
 
     @Override

@@ -67,7 +67,6 @@ import io.waystation.spi.env.NodeEnvironment;
 import io.waystation.spi.env.SerialExecutor;
 
 import java.util.EnumSet;
-import java.util.function.BooleanSupplier;
 
 /**
  * Runs one broker group on one node. The engine validates commands against the applied state and
@@ -175,13 +174,11 @@ public final class GroupEngine {
                         this::isDiskFull,
                         this::isHandingOver);
         commands = new CommandQueue(executor, lifecycle, site, pipeline);
-        SiteLevels levels = new SiteLevels(environment, site, state, store);
-        BooleanSupplier isEverySiteAtLevel4 = levels::isAtLevel4;
+        SiteLevels levels = new SiteLevels(environment, site, state);
         settings =
                 new GroupSettings(
                         setup,
-                        new GroupSettings.Parts(
-                                state, store, pipeline, lifecycle::options, isEverySiteAtLevel4),
+                        new GroupSettings.Parts(state, store, pipeline, lifecycle::options),
                         commands);
         Applier applier = new Applier(store, state, site.state());
         store.startReclaiming(Pins.prefixes(), Pins.lists());
@@ -199,21 +196,13 @@ public final class GroupEngine {
         readers =
                 new ReaderSync(
                         setup.group(),
-                        new ReaderSync.Parts(
-                                state,
-                                view,
-                                offsets,
-                                pipeline,
-                                alarms(),
-                                isEverySiteAtLevel4,
-                                levels::isAtLevel6),
+                        new ReaderSync.Parts(state, view, offsets, pipeline, alarms()),
                         clock,
                         commands);
         starts = new StartOffsets(view, offsets, readers, commands);
-        resets = new ResetLog(store, pipeline, offsets, environment, commands);
-        redeliveries = new RedeliveryLog(store, pipeline, isEverySiteAtLevel4, commands);
-        DeletionLog deletions =
-                new DeletionLog(view, overlay, pipeline, clock, isEverySiteAtLevel4);
+        resets = new ResetLog(store, pipeline, offsets, commands);
+        redeliveries = new RedeliveryLog(store, pipeline, commands);
+        DeletionLog deletions = new DeletionLog(view, overlay, pipeline, clock);
         topics =
                 new TopicWriter(
                         overlay,
@@ -224,7 +213,7 @@ public final class GroupEngine {
                         new TopicWriter.Context(
                                 () -> settings.rules().topics(),
                                 listeners.topics()::mayCreateTopic,
-                                () -> levels.isAtLevel6() ? clock.wallMs() : 0,
+                                clock::wallMs,
                                 commands));
         TopicMeter meter =
                 new TopicMeter(
@@ -241,25 +230,13 @@ public final class GroupEngine {
                         overlay,
                         pipeline,
                         topics,
-                        new MessageEncoder(
-                                setup.storeHost(), setup.cluster(), pipeline::isEverySiteAtLevel3),
+                        new MessageEncoder(setup.storeHost(), setup.cluster()),
                         environment,
                         () -> settings.rules().pending().transactions(),
                         disk,
                         storage);
         sendQueue = new SendQueue(executor, commands, sends);
-        jmsLog =
-                new JmsLog(
-                        store,
-                        pipeline,
-                        disk,
-                        sends,
-                        commands,
-                        new JmsLog.Levels(
-                                isEverySiteAtLevel4,
-                                levels::isAtLevel5,
-                                levels::isAtLevel6,
-                                levels::isAtLevel7));
+        jmsLog = new JmsLog(store, pipeline, disk, sends, commands, levels::isAtLevel7);
         replica = new ReplicaView(lifecycle, epochs, site, store, pipeline, sendQueue::queuedBytes);
         locks = new LockWriter(state, overlay, pipeline, clock, commands);
         pops =
@@ -276,10 +253,8 @@ public final class GroupEngine {
                                 commands,
                                 starts,
                                 listeners.pops()::onPopExpired,
-                                isEverySiteAtLevel4,
                                 levels::isAtLevel7));
-        deadLetters =
-                new DeadLetterLog(store, overlay, pipeline, offsets, isEverySiteAtLevel4, commands);
+        deadLetters = new DeadLetterLog(store, overlay, pipeline, offsets, commands);
         skips =
                 new SkipWriter(
                         new SkipWriter.Parts(state.pops(), pops, overlay, offsets, resets, sends),
@@ -288,7 +263,6 @@ public final class GroupEngine {
                 new RemovalLog(
                         store,
                         pipeline,
-                        levels::isAtLevel5,
                         () -> retentionService().clockGuard().trustedWallMs(),
                         commands);
         retention =
@@ -301,7 +275,6 @@ public final class GroupEngine {
                                 pipeline,
                                 removals,
                                 disk,
-                                isEverySiteAtLevel4,
                                 meter::currentBytes,
                                 listeners.topics()::broadcastTopics,
                                 listeners.retention()),
@@ -368,7 +341,6 @@ public final class GroupEngine {
                                 overlay,
                                 pipeline,
                                 removals,
-                                isEverySiteAtLevel4,
                                 retention::discarded),
                         executor,
                         commands);
@@ -536,6 +508,10 @@ public final class GroupEngine {
 
     public GroupSetup setup() {
         return setup;
+    }
+
+    BatchPipeline pipeline() {
+        return pipeline;
     }
 
     /**

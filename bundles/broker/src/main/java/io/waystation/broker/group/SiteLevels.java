@@ -1,9 +1,7 @@
 package io.waystation.broker.group;
 
-import io.waystation.broker.group.format.StateKeys;
 import io.waystation.broker.group.site.SiteGate;
 import io.waystation.broker.group.state.GroupState;
-import io.waystation.internal.store.GroupStore;
 import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.spi.env.NodeEnvironment;
 
@@ -11,27 +9,7 @@ import io.waystation.spi.env.NodeEnvironment;
  * Tells whether this site and its peer can both read the entries of a feature level. While the peer
  * has reported no level, as after its loss, the content of the log decides.
  */
-record SiteLevels(NodeEnvironment environment, SiteGate site, GroupState state, GroupStore store) {
-    boolean isAtLevel4() {
-        return environment.features().isEnabled(FeatureLevel.V4)
-                && (isPeerKnown()
-                        ? site.fence().peerSupports(FeatureLevel.V4)
-                        : state.dataSettings() != null);
-    }
-
-    boolean isAtLevel5() {
-        return environment.features().isEnabled(FeatureLevel.V5)
-                && (isPeerKnown()
-                        ? site.fence().peerSupports(FeatureLevel.V5)
-                        : StateKeys.exists(store.state(), StateKeys.REMOVAL));
-    }
-
-    boolean isAtLevel6() {
-        return environment.features().isEnabled(FeatureLevel.V6)
-                && (isPeerKnown()
-                        ? site.fence().peerSupports(FeatureLevel.V6)
-                        : !state.readers().listedTopics().isEmpty());
-    }
+record SiteLevels(NodeEnvironment environment, SiteGate site, GroupState state) {
 
     boolean isAtLevel7() {
         return environment.features().isEnabled(FeatureLevel.V7)
@@ -41,6 +19,6 @@ record SiteLevels(NodeEnvironment environment, SiteGate site, GroupState state, 
     }
 
     private boolean isPeerKnown() {
-        return site.fence().peerSupports(FeatureLevel.V1);
+        return site.fence().peerSupports(FeatureLevel.BASE);
     }
 }

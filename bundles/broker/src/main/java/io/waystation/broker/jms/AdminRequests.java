@@ -1,5 +1,6 @@
 package io.waystation.broker.jms;
 
+import io.waystation.broker.group.format.Deletion;
 import io.waystation.broker.jms.bridge.Bridges;
 import io.waystation.broker.jms.policy.DestinationSettings;
 import io.waystation.broker.jms.policy.OwnSettings;
@@ -160,8 +161,7 @@ final class AdminRequests {
         }
         Destination existing = catalog.find(address);
         OwnSettings current = existing == null ? OwnSettings.NONE : existing.ownSettings();
-        OwnSettings settings =
-                current.with(request.get(JmsField.PROPERTIES, Map.of()), catalog.gate());
+        OwnSettings settings = current.with(request.get(JmsField.PROPERTIES, Map.of()));
         String topic = text(request, "rocketmqTopic", bridges.topicOf(existing));
         bridges.checkLink(address, topic);
         List<DestinationPattern> sources = missingSources(address, existing);
@@ -181,7 +181,7 @@ final class AdminRequests {
     private List<DestinationPattern> missingSources(
             JmsAddress address, @Nullable Destination existing) {
         String topic = address.isQueue() ? VirtualTopics.topicOf(address.name()) : null;
-        if (topic == null || !catalog.gate().isOpen()) {
+        if (topic == null) {
             return List.of();
         }
         return existing == null
@@ -230,7 +230,7 @@ final class AdminRequests {
                 .with(
                         JmsField.PROPERTIES,
                         new HashMap<String, @Nullable Object>(
-                                Map.of("windowMs", deleted.windowMs())));
+                                Map.of("windowMs", Deletion.WINDOW_MS)));
     }
 
     private JmsFields describeDeleted(DeletedDestination item) {

@@ -52,7 +52,7 @@ final class JmsMaster {
     private static final int WAITING_READS_MAX = 16;
 
     private final Rows rows;
-    private final StateFormat format;
+
     private final QueueStore store;
     private final ReplicaAlarms alarms;
     private final LossAlarms losses;
@@ -71,7 +71,7 @@ final class JmsMaster {
     private final Runnable wakeUp;
     private final Set<Call> unanswered = new LinkedHashSet<>();
     private long lastTimeoutCheckNs;
-    private long relocateBefore;
+
     private int waitingReads;
     private boolean isMaintenanceDue = true;
     private boolean isMaintenanceUncommitted;
@@ -86,8 +86,8 @@ final class JmsMaster {
         this.rows = rows;
         this.clock = environment.clock();
         this.wakeUp = wakeUp;
-        format = new StateFormat(rows, ports.log());
-        Packs packs = new Packs(rows, format);
+        StateFormat.open(rows);
+        Packs packs = new Packs(rows);
         alarms = ports.alarms().ofMaster();
         losses = new LossAlarms(ports.removals(), alarms, rows, clock);
         payloads =
@@ -229,13 +229,9 @@ final class JmsMaster {
         wakeUp.run();
     }
 
-    /**
-     * Returns the oldest log position that JMS still needs. Payloads before the requested trim
-     * position are offered for {@linkplain Payloads#relocateBefore relocation}.
-     */
+    /** Returns the oldest log position that JMS still needs. */
     long firstNeeded(long trimPosition, boolean isDiskPressure) {
         long needed = payloads.firstNeeded();
-        relocateBefore = needed < trimPosition ? trimPosition : 0;
         if (isDiskPressure && needed < trimPosition && payloads.isWorthReleasing()) {
             deleted.releaseSpace();
         }
@@ -271,11 +267,7 @@ final class JmsMaster {
             checkTimeouts();
         }
         clients.dispatcher().resumeThrottled();
-        format.upgrade();
         backfill.resume();
-        if (relocateBefore > 0 && !payloads.relocateBefore(relocateBefore)) {
-            relocateBefore = 0;
-        }
         destinations.sweep();
         boolean hasMoreToDistribute = clients.resumeFanOut();
         boolean hasMoreToMerge = deleted.maintain();
@@ -287,8 +279,7 @@ final class JmsMaster {
                         || hasMoreToDistribute
                         || hasMoreToMerge
                         || hasMoreToSweep
-                        || hasMoreKeys
-                        || relocateBefore > 0;
+                        || hasMoreKeys;
         rows.afterCommit(() -> {
             isMaintenanceUncommitted = false;
             if (hasMore) {

@@ -12,12 +12,9 @@ import io.waystation.broker.jms.store.Table;
 import io.waystation.internal.access.ClientAccess;
 import io.waystation.internal.status.Holding;
 import io.waystation.spi.WaystationException;
-import io.waystation.spi.cluster.ClusterFeatures;
-import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.spi.env.NodeEnvironment;
 import io.waystation.spi.env.SerialExecutor;
 import io.waystation.wire.WireException;
-import io.waystation.wire.jms.JmsError;
 import io.waystation.wire.jms.JmsFields;
 
 import org.jspecify.annotations.Nullable;
@@ -110,12 +107,6 @@ public final class JmsService {
      *     protocol specifies; must not block
      */
     public void submit(JmsRequest request, int bytes, Response response) {
-        ClusterFeatures features = environment.features();
-        if (!features.isEnabled(FeatureLevel.V2)) {
-            response.failed(
-                    JmsError.UNSUPPORTED.exception(features.refusal(FeatureLevel.V2, "JMS")));
-            return;
-        }
         inbox.add(new Call(request, bytes, response));
         requestTurn();
     }

@@ -9,7 +9,6 @@ import io.waystation.spi.Check;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.cluster.ClusterFeatures;
-import io.waystation.spi.cluster.FeatureLevel;
 
 import java.net.InetSocketAddress;
 import java.util.LinkedHashMap;
@@ -144,10 +143,8 @@ final class GroupLayout {
 
         @Override
         public List<GroupName> clusterGroups() {
-            // No JMS home group is recorded without a controller or below feature level 2, so
-            // return the groups in their default order. Below level 2 the order does not matter,
-            // because every JMS request is rejected until the upgrade is finalized.
-            if (!hasController() || !features.isEnabled(FeatureLevel.V2)) {
+            // No JMS home group is recorded without a controller.
+            if (!hasController()) {
                 return groups();
             }
             Topology current = topology.current();
@@ -200,10 +197,8 @@ final class GroupLayout {
 
         @Override
         public boolean servesVipChannel() {
-            // Keep the VIP port closed until the cluster upgrade to feature level 2 is finalized.
-            // Until then, the ports of other nodes on this host are unknown and could conflict with
-            // it.
-            if (!features.isEnabled(FeatureLevel.V2)) {
+            // Until this node has joined, the ports of other nodes on this host are unknown.
+            if (features.isJoining()) {
                 return false;
             }
             // An installation upgraded from the first release did not reserve the VIP port. Another

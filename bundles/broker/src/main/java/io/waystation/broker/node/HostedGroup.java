@@ -11,7 +11,6 @@ import io.waystation.internal.store.StoreDamagedException;
 import io.waystation.spi.Term;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
-import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.spi.env.SerialExecutor;
 import io.waystation.spi.replication.ReplicationStrategy;
 import io.waystation.wire.net.AcceptedConnection;
@@ -243,7 +242,7 @@ public final class HostedGroup implements AutoCloseable {
         Broker opened = new Broker(options, node);
         opened.whenRebuilt(() -> executor.execute(this::replace));
         Term seeded = seedingTerm.getAndSet(null);
-        if (seeded != null && node.environment().features().isEnabled(FeatureLevel.V3)) {
+        if (seeded != null) {
             opened.seededAfter(seeded);
         }
         site.opened(opened.replica());

@@ -12,7 +12,6 @@ import io.waystation.internal.transport.NodeTransport;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.WaystationException;
-import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.spi.env.NodeClock;
 import io.waystation.spi.env.SerialExecutor;
 
@@ -30,11 +29,10 @@ import java.util.function.Supplier;
 
 /**
  * Carries the {@linkplain ReaderSync announcements of readers} between the broker groups of all
- * nodes. The channel is open while this node hosts a group. Nodes of 1.0.0 do not open it, and get
- * nothing. Thread-safe.
+ * nodes. The channel is open while this node hosts a group. Thread-safe.
  *
  * <pre>
- * int8  kind: 1 = some readers; from feature level 6 also 2 = a part of all, and 3 = a question
+ * int8  kind: 1 = some readers, 2 = a part of all, and 3 = a question
  * text  the broker group that announces or is asked (int16 length, then UTF-8)
  * int32 with kind 2, the number of readers in all parts
  * int32 with kind 2, the number of readers in the earlier parts
@@ -155,10 +153,9 @@ public final class ReaderExchange {
 
         @Override
         public void announce(List<TopicReader> readers, boolean isComplete) {
-            boolean isList = isComplete && transport.features().isEnabled(FeatureLevel.V6);
-            if (isList || !readers.isEmpty()) {
-                announced.add(group, readers, isList);
-                send(() -> encode(isList ? PART_OF_ALL : SOME, group, readers));
+            if (isComplete || !readers.isEmpty()) {
+                announced.add(group, readers, isComplete);
+                send(() -> encode(isComplete ? PART_OF_ALL : SOME, group, readers));
             }
         }
 

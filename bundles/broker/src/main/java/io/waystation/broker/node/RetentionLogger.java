@@ -14,15 +14,6 @@ record RetentionLogger(GroupName group) implements RetentionListener {
     private static final Logger LOG = LoggerFactory.getLogger(Broker.class);
 
     @Override
-    public void onTrimHeld(long keptBytes) {
-        LOG.warn(
-                "Group {}: retention is blocked because scheduled and half messages would"
-                        + " exceed broker.retention.pendingBytes; they use {} bytes",
-                group,
-                keptBytes);
-    }
-
-    @Override
     public void onTrimmed(TrimSummary trimmed) {
         LOG.info(
                 "Group {}: {} are deleted because of {}, which frees {} bytes",

@@ -14,7 +14,6 @@ import io.waystation.broker.rate.RateLimits;
 import io.waystation.broker.stats.Traffic;
 import io.waystation.internal.route.RouteRegistry;
 import io.waystation.spi.cluster.ClusterFeatures;
-import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.spi.env.NodeClock;
 import io.waystation.spi.env.SerialExecutor;
 import io.waystation.wire.CodedMessage;
@@ -77,13 +76,6 @@ public record BrokerContext(
             throw noTopic(name);
         }
         return topic;
-    }
-
-    /** Returns the POP retry topic to write to, in the format of the active feature level. */
-    public String popRetryTopic(String consumerGroup, String topic) {
-        return features.isEnabled(FeatureLevel.V2)
-                ? Names.popRetryTopicV2(consumerGroup, topic)
-                : Names.popRetryTopic(consumerGroup, topic);
     }
 
     public static WireException noTopic(String name) {

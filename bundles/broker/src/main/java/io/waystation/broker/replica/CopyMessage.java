@@ -18,9 +18,9 @@ import java.util.zip.CRC32C;
  *
  * <p>The client sends a {@link SnapshotRequest}, and the server responds with a {@link FileList} or
  * a {@link Refusal}. The client then keeps a few {@link ChunkRequest}s in flight, and retries each
- * until its {@link Chunk} arrives. Finally it sends {@link Done}, which releases the snapshot. From
- * feature level 4, a client that has a part of the log sends {@link LogRequest}s, one at a time,
- * instead of copying the log's files.
+ * until its {@link Chunk} arrives. Finally it sends {@link Done}, which releases the snapshot. A
+ * client that has a part of the log sends {@link LogRequest}s, one at a time, instead of copying
+ * the log's files.
  */
 sealed interface CopyMessage {
     /**

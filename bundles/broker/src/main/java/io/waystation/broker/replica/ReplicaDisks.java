@@ -23,8 +23,7 @@ import java.util.concurrent.ConcurrentHashMap;
 /**
  * Exchanges disk usage reports between a group's replicas, so that the master also frees space and
  * refuses sends for the slaves that its commits need. A report consists of the version (int8), the
- * total bytes (int64) and the usable bytes (int64). Nodes that run the first release do not open
- * the channel and receive no reports. Thread-safe.
+ * total bytes (int64) and the usable bytes (int64). Thread-safe.
  */
 public final class ReplicaDisks implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaDisks.class);

@@ -15,7 +15,6 @@ import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.alarm.ReplicaAlarms;
-import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.spi.env.NodeEnvironment;
 import io.waystation.spi.env.SerialExecutor;
 
@@ -156,9 +155,8 @@ public final class StoreCopies implements AutoCloseable {
     private void start(NodeId from, Reason reason) {
         long session = environment.random().nextLong();
         boolean reuses =
-                reason != Reason.DIVERGED
-                        && environment.features().isEnabled(FeatureLevel.V4)
-                        && (failures() + 1) % ATTEMPTS_PER_FULL_COPY != 0;
+                reason != Reason.DIVERGED && (failures() + 1) % ATTEMPTS_PER_FULL_COPY != 0;
+
         reuse =
                 reuses
                         ? new LogReuse(

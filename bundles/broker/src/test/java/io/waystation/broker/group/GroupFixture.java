@@ -7,6 +7,7 @@ import io.waystation.broker.group.command.Refusal;
 import io.waystation.broker.group.command.Reply;
 import io.waystation.broker.group.config.DataRules;
 import io.waystation.broker.group.config.GroupSetup;
+import io.waystation.broker.group.format.EntryCodec;
 import io.waystation.broker.group.format.MessageDraft;
 import io.waystation.broker.group.format.PopReceipt;
 import io.waystation.broker.group.format.TopicSettings;
@@ -72,7 +73,6 @@ public final class GroupFixture
             new GroupSetup.Pending(
                     List.of(1_000L, 5_000L, 10_000L),
                     86_400_000,
-                    4_096,
                     new GroupSetup.Transactions(6_000, 30_000, 2, 3_600_000));
 
     public final StepEnvironment environment = new StepEnvironment();
@@ -196,6 +196,16 @@ public final class GroupFixture
                         completion("policy"));
         executor.run();
         assertEquals("policy done", events.removeLast());
+    }
+
+    /** Commits an entry whose body is one number, regardless of what the features would write. */
+    public void commitEntry(int kind, long body) {
+        executor.run();
+        var batch = engine.pipeline().open(Long.BYTES);
+        batch.beginEntry(kind, EntryCodec.VERSION, Long.BYTES).putLong(body);
+        batch.endEntry();
+        engine.pipeline().seal();
+        executor.run();
     }
 
     public void disk(DiskUsage usage) {
@@ -447,11 +457,6 @@ public final class GroupFixture
     @Override
     public void onUnreadable(long position) {
         events.add("unreadable");
-    }
-
-    @Override
-    public void onTrimHeld(long keptBytes) {
-        events.add("trim held");
     }
 
     @Override

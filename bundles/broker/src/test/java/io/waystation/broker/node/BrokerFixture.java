@@ -84,7 +84,6 @@ public final class BrokerFixture implements AutoCloseable, AfterEachCallback {
             new GroupSetup.Pending(
                     List.of(20L, 40L, 60L, 80L, 100L),
                     3_600_000,
-                    1 << 20,
                     new GroupSetup.Transactions(100, 200, 10_000, 3_600_000));
 
     /** A generous timeout that only guards against hanging tests. */

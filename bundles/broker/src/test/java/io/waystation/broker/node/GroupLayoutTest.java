@@ -42,15 +42,14 @@ final class GroupLayoutTest {
 
     @Test
     void anUpgradedInstallationOpensTheVipPortOnlyOnRequest() {
-        Features finalized = new Features(FeatureLevel.V2, true);
+        Features finalized = new Features(FeatureLevel.BASE, true);
         assertFalse(view("auto", finalized, SELF, OTHER).servesVipChannel());
         assertTrue(view("true", finalized, SELF, OTHER).servesVipChannel());
-        assertFalse(view("true", new Features(FeatureLevel.V1, true)).servesVipChannel());
     }
 
     @Test
     void aNewClusterWaitsForThePortsOfAllNodes() {
-        Features created = new Features(FeatureLevel.V2, false);
+        Features created = new Features(FeatureLevel.BASE, false);
         assertFalse(view("auto", created, SELF).servesVipChannel());
         assertTrue(view("auto", created, SELF, OTHER).servesVipChannel());
         assertTrue(view("auto", created, SELF, OTHER).isReserved(10_911));

@@ -1,16 +1,15 @@
 package io.waystation.controller.compat;
 
-import io.waystation.spi.cluster.FeatureLevel;
-
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Converts between whole documents and the parts of 1,000 characters in which earlier releases
- * store them. The first part has the document's key: {@code quota.0} continues in {@code quota.1},
- * and {@code client-user.shop} in {@code client-user.shop#1}. Works on plaintext. Stateless.
+ * Converts between whole documents and the parts of 1,000 characters in which backups and old
+ * stores hold them. The first part has the document's key: {@code quota.0} continues in {@code
+ * quota.1}, and {@code client-user.shop} in {@code client-user.shop#1}. Works on plaintext.
+ * Stateless.
  */
 public final class DocumentParts {
 
@@ -75,13 +74,12 @@ public final class DocumentParts {
     }
 
     /**
-     * Returns changes of documents in the form that a feature level stores. They also delete the
-     * parts that are left of the earlier versions.
+     * Returns changes of documents in their whole form. They also delete the parts that are left of
+     * the earlier versions.
      */
     public static Map<String, String> changes(
-            Map<String, String> stored, Map<String, String> documents, FeatureLevel level) {
-        Map<String, String> changes =
-                level.isAtLeast(FeatureLevel.V4) ? join(documents) : split(documents);
+            Map<String, String> stored, Map<String, String> documents) {
+        Map<String, String> changes = join(documents);
         documents.keySet().stream()
                 .filter(DocumentParts::mayHaveParts)
                 .flatMap(key -> laterParts(stored, key))

@@ -33,8 +33,8 @@ import java.util.stream.Stream;
  * <em>unverified</em> until it has caught up with a master. An election is not delayed if at least
  * one reachable in-sync replica is verified.
  *
- * <p>This class only restricts what the controller leader proposes, so voters of earlier releases
- * apply the same commands with the same results. Not thread-safe.
+ * <p>This class only restricts what the controller leader proposes, so all voters apply the same
+ * commands with the same results. Not thread-safe.
  */
 public final class RecoveryWait {
     /**

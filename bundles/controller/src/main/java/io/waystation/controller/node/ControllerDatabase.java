@@ -38,9 +38,7 @@ import java.util.function.Function;
  *
  * <p>H2 does not checksum values, so each transaction stores a checksum of all rows, which is
  * verified when the database is opened. The checksum is stored as a negative number in the table
- * {@code applied}, in the row before the log index. Earlier releases read only the last row of that
- * table and delete the others with every command, so a downgrade removes the checksum instead of
- * invalidating it.
+ * {@code applied}, in the row before the log index. An old database may have none.
  *
  * <p>State and agreements use separate connections, so that two threads can write them
  * concurrently. Every method blocks on disk I/O, and failures are {@code FATAL}.

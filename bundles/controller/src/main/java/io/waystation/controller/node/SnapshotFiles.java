@@ -19,8 +19,7 @@ import java.util.zip.CRC32C;
 
 /**
  * The directory of one Raft snapshot of the controller. One file holds the state, and a second file
- * holds its CRC-32C. Earlier releases neither read nor write the second file. Methods block on disk
- * I/O.
+ * holds its CRC-32C. An old snapshot may lack the second file. Methods block on disk I/O.
  */
 record SnapshotFiles(Path directory) {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotFiles.class);

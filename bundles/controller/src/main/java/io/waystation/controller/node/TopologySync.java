@@ -20,8 +20,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Registers this node with the controller and keeps its copy of the topology current. It changes
- * nothing below feature level 2. Not thread-safe.
+ * Registers this node with the controller and keeps its copy of the topology current. Not
+ * thread-safe.
  */
 final class TopologySync implements MetadataListener {
     private static final Logger LOG = LoggerFactory.getLogger(TopologySync.class);
@@ -47,7 +47,7 @@ final class TopologySync implements MetadataListener {
 
     @Override
     public void onSnapshot(MetadataSnapshot snapshot) {
-        // Do nothing below feature level 2, where the cluster has no id yet.
+        // A joining node has no cluster id under which to register.
         if (features.clusterId().isEmpty() && !features.isRejoining()) {
             return;
         }

@@ -21,8 +21,7 @@ import java.util.zip.CRC32C;
 
 /**
  * Exchanges digests of the controller's state between voters. Voters that have applied the same
- * commands must have the same digest. Earlier releases do not open the channel and are not
- * compared. Only one thread at a time may call {@link #compare}.
+ * commands must have the same digest. Only one thread at a time may call {@link #compare}.
  */
 final class VoterDigests implements ChannelListener, AutoCloseable {
     private static final String CHANNEL = "voter-digests";

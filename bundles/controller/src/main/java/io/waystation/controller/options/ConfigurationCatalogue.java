@@ -3,9 +3,6 @@ package io.waystation.controller.options;
 import io.waystation.controller.Configuration;
 import io.waystation.controller.ControllerState;
 import io.waystation.controller.GroupRecord;
-import io.waystation.internal.replication.ZonePolicy;
-import io.waystation.internal.route.FloatingAddress;
-import io.waystation.internal.route.PublishedAddress;
 import io.waystation.internal.route.ZoneNetworks;
 import io.waystation.internal.settings.catalog.SettingsCatalog;
 import io.waystation.internal.settings.catalog.StrategyName;
@@ -27,7 +24,6 @@ import io.waystation.spi.text.Text;
 import org.jspecify.annotations.Nullable;
 
 import java.util.List;
-import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -89,13 +85,6 @@ public final class ConfigurationCatalogue {
 
     /** The maximum number of voters. More would make decisions slower but no safer. */
     public static final int VOTERS_MAX = 5;
-
-    /** Group options that nodes at feature level 1 would ignore. */
-    private static final Set<String> LEVEL_2_OPTIONS =
-            Set.of(ZonePolicy.MIN_ZONES, ZonePolicy.BELOW_MIN_ZONES, FloatingAddress.OPTION);
-
-    private static final Set<String> LEVEL_5_OPTIONS =
-            Set.of(PublishedAddress.OPTION, PublishedAddress.EXTERNAL_OPTION);
 
     private static final Pattern NODE_KEY =
             Pattern.compile("node\\.([A-Za-z0-9._-]{1,64})\\." + Configuration.DRAINED);
@@ -248,16 +237,6 @@ public final class ConfigurationCatalogue {
      * @throws WaystationException ({@code ERROR}) if it needs a higher feature level
      */
     public static void checkLevel(String key, String value, ClusterFeatures features) {
-        if (key.equals(FAILURE_DETECTION.key())) {
-            features.require(FeatureLevel.V4, "The option " + key);
-        }
-        Matcher matcher = KEY.matcher(key);
-        if (matcher.matches() && LEVEL_2_OPTIONS.contains(matcher.group(2))) {
-            features.require(FeatureLevel.V2, "The option " + key);
-        }
-        if (matcher.matches() && LEVEL_5_OPTIONS.contains(matcher.group(2))) {
-            features.require(FeatureLevel.V5, "The option " + key);
-        }
         if (key.endsWith("." + GroupOptions.MIN_IN_SYNC) && value.equals(GroupOptions.AUTO)) {
             features.require(FeatureLevel.V7, key + "=" + value);
         }

@@ -12,15 +12,12 @@ import io.waystation.controller.protocol.Message.CommandRequest;
 import io.waystation.controller.protocol.Message.HandOverRequest;
 import io.waystation.controller.protocol.Message.StateDeltaRequest;
 import io.waystation.controller.protocol.Message.StateDeltaResponse;
-import io.waystation.controller.protocol.Message.StateRequest;
 import io.waystation.controller.protocol.Message.StateResponse;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.Term;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
-import io.waystation.spi.cluster.ClusterFeatures;
-import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.spi.env.SerialExecutor;
 import io.waystation.spi.text.Text;
 
@@ -53,7 +50,7 @@ final class AdminClient implements MastershipAdmin {
     private final Supplier<Set<NodeId>> voters;
     private final NodePorts ports;
     private final SerialExecutor executor;
-    private final Supplier<ClusterFeatures> features;
+
     private final CauseReporter causes;
 
     // The following fields are confined to the executor.
@@ -90,9 +87,8 @@ final class AdminClient implements MastershipAdmin {
             Supplier<Set<NodeId>> voters,
             NodePorts ports,
             SerialExecutor executor,
-            Supplier<ClusterFeatures> features,
             CauseReporter causes) {
-        this.features = features;
+
         this.causes = causes;
         this.voters = voters;
         this.ports = ports;
@@ -141,10 +137,7 @@ final class AdminClient implements MastershipAdmin {
             return;
         }
         request.bases.add(known);
-        Message message =
-                features.get().isEnabled(FeatureLevel.V3)
-                        ? new StateDeltaRequest(number, known.version())
-                        : new StateRequest(number);
+        Message message = new StateDeltaRequest(number, known.version());
         voters.get().forEach(voter -> ports.send(voter, message));
         executor.schedule(RETRY_INTERVAL_NS, () -> sendStateRequest(number, attemptsLeft - 1));
     }

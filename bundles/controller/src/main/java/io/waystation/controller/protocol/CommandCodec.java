@@ -16,12 +16,14 @@ import io.waystation.controller.GroupCommand.Reaffirm;
 import io.waystation.controller.GroupCommand.Register;
 import io.waystation.controller.RecordElection;
 import io.waystation.controller.ReplaceConfiguration;
+import io.waystation.controller.compat.SharedLimits;
 import io.waystation.internal.cluster.FormatVersion;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
-import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.spi.mastership.LogEnd;
 import io.waystation.spi.mastership.NextEra;
+
+import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;
 import java.util.HashSet;
@@ -159,10 +161,10 @@ public final class CommandCodec {
             case ChangeStrategy change -> CHANGE_STRATEGY;
             case ReplaceConfiguration replace -> REPLACE_CONFIGURATION;
             case ChangeKeyValues change ->
-                    switch (change.limits().number()) {
-                        case 1, 2 -> CHANGE_KEY_VALUES;
-                        case 3 -> CHANGE_KEY_VALUES_EXTENDED;
-                        default -> CHANGE_DOCUMENTS;
+                    switch (change.formerLimits()) {
+                        case null -> CHANGE_DOCUMENTS;
+                        case ORIGINAL -> CHANGE_KEY_VALUES;
+                        case EXTENDED -> CHANGE_KEY_VALUES_EXTENDED;
                     };
             case ChangeVoters change -> CHANGE_VOTERS;
             case RecordElection note -> RECORD_ELECTION;
@@ -188,9 +190,9 @@ public final class CommandCodec {
                             in.number(),
                             in.number(),
                             in.texts());
-            case CHANGE_KEY_VALUES -> keyValues(in, FeatureLevel.V1);
-            case CHANGE_KEY_VALUES_EXTENDED -> keyValues(in, FeatureLevel.V3);
-            case CHANGE_DOCUMENTS -> keyValues(in, FeatureLevel.V4);
+            case CHANGE_KEY_VALUES -> keyValues(in, SharedLimits.ORIGINAL);
+            case CHANGE_KEY_VALUES_EXTENDED -> keyValues(in, SharedLimits.EXTENDED);
+            case CHANGE_DOCUMENTS -> keyValues(in, null);
             case CHANGE_VOTERS -> new ChangeVoters(in.number(), RecordCodec.members(in));
             case RECORD_ELECTION -> new RecordElection(in.group(), ElectionCodec.election(in));
             case CHANGE_TOPOLOGY -> TopologyCodec.command(in);
@@ -198,7 +200,7 @@ public final class CommandCodec {
         };
     }
 
-    private static ChangeKeyValues keyValues(Decoder in, FeatureLevel limits) {
+    private static ChangeKeyValues keyValues(Decoder in, @Nullable SharedLimits limits) {
         return new ChangeKeyValues(in.number(), in.number(), in.texts(), limits);
     }
 

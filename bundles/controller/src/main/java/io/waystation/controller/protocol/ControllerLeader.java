@@ -226,9 +226,8 @@ final class ControllerLeader {
     /**
      * Returns the report with which to register a replica. If a replica's data has moved to another
      * volume, the report keeps the previous volume id, so that it counts as the same data. This
-     * applies only if the replica reports itself as unverified, which earlier releases never do.
-     * The id is replaced here rather than in the state machine, whose rules must not differ between
-     * releases.
+     * applies only if the replica reports itself as unverified. The id is replaced here rather than
+     * in the state machine, whose rules must not differ between releases.
      */
     private static ReplicaReport report(
             GroupRecord group, NodeId node, ReplicaHeartbeat heartbeat) {

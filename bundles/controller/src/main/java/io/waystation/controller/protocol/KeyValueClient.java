@@ -46,8 +46,7 @@ final class KeyValueClient implements KeyValueStore {
             return CompletableFuture.completedStage(false);
         }
         NodeEnvironment environment = node.environment();
-        ChangeKeyValues command =
-                current.command(environment.random().nextLong(), changes, environment.features());
+        ChangeKeyValues command = current.command(environment.random().nextLong(), changes);
         Text exceeded = current.exceededLimit(command);
         if (exceeded.isEmpty() && CommandCodec.encode(command).remaining() > COMMAND_BYTES_MAX) {
             exceeded =

@@ -68,7 +68,7 @@ public sealed interface Message {
             long limit) {
         /**
          * A marker key in {@code options} that is present until the replica has caught up with a
-         * master after its start. It is not a real option, and earlier releases ignore it.
+         * master after its start. It is not a real option.
          */
         static final String UNVERIFIED = "unverified";
 
@@ -81,8 +81,7 @@ public sealed interface Message {
      * A voter's response to a heartbeat, or its unsolicited notification of new decisions.
      *
      * @param number the heartbeat's sequence number; 0 for a notification
-     * @param extensionNs the time by which the voter extends the leases that it confirms here;
-     *     always 0 below feature level 4
+     * @param extensionNs the time by which the voter extends the leases that it confirms here
      */
     record HeartbeatResponse(long number, List<ReplicaResponse> replicas, long extensionNs)
             implements ToNode {}
@@ -169,13 +168,10 @@ public sealed interface Message {
      */
     record EmptyNodeNotice() implements ToVoter {}
 
-    /**
-     * A node's periodic notice to every voter that its replica of a group cannot be opened. Sent
-     * from feature level 3 on.
-     */
+    /** A node's periodic notice to every voter that its replica of a group cannot be opened. */
     record ReplicaUnavailable(GroupName group) implements ToVoter {}
 
-    /** A node's request to every voter for the controller state. */
+    /** A request for the whole controller state, which a joining node of 1.2.0 sends. */
     record StateRequest(long number) implements ToVoter {}
 
     /**
@@ -194,8 +190,8 @@ public sealed interface Message {
             implements ToNode {}
 
     /**
-     * Replaces {@link StateRequest} from feature level 3 on, so that a poll does not transfer the
-     * key-values that the node has already.
+     * A node's request to every voter for the controller state, without the key-values that the
+     * node has already.
      *
      * @param known the version of the node's copy of the key-values
      */
@@ -228,10 +224,7 @@ public sealed interface Message {
      */
     record DesiredStateRequest(GroupName group, List<NodeId> members, Map<String, String> options)
             implements ToVoter {
-        /**
-         * The key under which {@code options} carries the log end. It is not a real option, and
-         * earlier releases ignore it.
-         */
+        /** The key under which {@code options} carries the log end. It is not a real option. */
         private static final String END = "logEnd";
 
         DesiredStateRequest withEnd(LogEnd end) {
@@ -240,7 +233,7 @@ public sealed interface Message {
             return new DesiredStateRequest(group, members, all);
         }
 
-        /** Returns the end of the replica's log; an earlier release reports an empty one. */
+        /** Returns the end of the replica's log. */
         LogEnd end() {
             String[] parts = options.getOrDefault(END, "0 0 0").split(" ", -1);
             return new LogEnd(

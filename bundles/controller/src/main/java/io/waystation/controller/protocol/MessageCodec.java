@@ -290,7 +290,7 @@ public final class MessageCodec {
         return new ReplicaView(in.group(), in.node(), in.number(), in.texts(), RecordCodec.end(in));
     }
 
-    /** Omits an extension of 0, because releases below feature level 4 reject the field. */
+    /** An extension of 0 is omitted. */
     private static void write(Encoder out, HeartbeatResponse response) {
         out.number(response.number()).each(response.replicas(), MessageCodec::write);
         if (response.extensionNs() != 0) {

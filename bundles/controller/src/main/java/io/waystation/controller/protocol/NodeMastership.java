@@ -28,7 +28,6 @@ import io.waystation.internal.transport.NodeTransport;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.Term;
-import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.spi.env.NodeEnvironment;
 import io.waystation.spi.env.SerialExecutor;
 import io.waystation.spi.mastership.LogEnd;
@@ -104,13 +103,7 @@ public final class NodeMastership implements MastershipProvider, AutoCloseable {
         this.ports = ports;
         this.falseFailovers = new FalseFailovers(self, environment.clock());
         this.executor = environment.executor("mastership", TASKS_MAX);
-        this.admin =
-                new AdminClient(
-                        () -> this.voters.nodes(),
-                        ports,
-                        executor,
-                        environment::features,
-                        this::reportCause);
+        this.admin = new AdminClient(() -> this.voters.nodes(), ports, executor, this::reportCause);
         executor.execute(this::tickPeriodically);
     }
 
@@ -297,10 +290,9 @@ public final class NodeMastership implements MastershipProvider, AutoCloseable {
         });
     }
 
-    /** Reports why a term began. Voters of earlier releases know only the general causes. */
+    /** Reports why a term began. */
     void reportCause(GroupName group, Term term, Election.Cause cause) {
-        boolean isKnown = environment.features().isEnabled(cause.level());
-        reportElection(group, Election.causedBy(term, isKnown ? cause : cause.general()));
+        reportElection(group, Election.causedBy(term, cause));
     }
 
     private void reportElection(RecordElection note, int attemptsLeft) {
@@ -331,15 +323,10 @@ public final class NodeMastership implements MastershipProvider, AutoCloseable {
         executor.schedule(times.heartbeatIntervalNs(), this::tickPeriodically);
     }
 
-    /**
-     * Reports the replicas that cannot be opened. Below feature level 3 nothing is sent, and
-     * elections wait for them as for any missing replica.
-     */
+    /** Reports the replicas that cannot be opened, so that elections do not wait for them. */
     private void sendUnavailable() {
-        if (!unavailable.isEmpty() && environment.features().isEnabled(FeatureLevel.V3)) {
-            for (GroupName group : unavailable) {
-                voters.nodes().forEach(voter -> ports.send(voter, new ReplicaUnavailable(group)));
-            }
+        for (GroupName group : unavailable) {
+            voters.nodes().forEach(voter -> ports.send(voter, new ReplicaUnavailable(group)));
         }
     }
 

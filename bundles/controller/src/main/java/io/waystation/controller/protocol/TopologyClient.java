@@ -9,7 +9,6 @@ import io.waystation.internal.topology.Topology;
 import io.waystation.spi.Check;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
-import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.spi.text.Text;
 
 import java.util.Optional;
@@ -38,7 +37,7 @@ final class TopologyClient implements TopologyAdmin {
 
     private CompletionStage<Topology> attempt(
             ControllerState state, String author, TopologyChange change, int attempts) {
-        node.environment().features().require(FeatureLevel.V2, "Changing the topology");
+        node.environment().features().requireJoined("Changing the topology");
         if (TopologyRules.isApplied(state, change)) {
             return CompletableFuture.completedStage(state.topology());
         }

@@ -49,10 +49,7 @@ public final class TopologyCodec {
         return Decoder.decodeFully(bytes, TopologyCodec::topology);
     }
 
-    /**
-     * Appends the topology to a snapshot or message. Nothing is written for an empty topology,
-     * which keeps the encoding compatible with feature level 1.
-     */
+    /** Appends the topology to a snapshot or message. Nothing is written for an empty topology. */
     static void writeTrailer(Encoder out, Topology topology) {
         if (!topology.isEmpty()) {
             write(out, topology);

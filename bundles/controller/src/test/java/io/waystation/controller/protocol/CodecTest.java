@@ -16,6 +16,7 @@ import io.waystation.controller.ReplaceConfiguration;
 import io.waystation.controller.VoterSet;
 import io.waystation.controller.admin.LastReplicaReport;
 import io.waystation.controller.admin.ReplicaView;
+import io.waystation.controller.compat.SharedLimits;
 import io.waystation.controller.protocol.Message.CommandRequest;
 import io.waystation.controller.protocol.Message.DesiredStateRequest;
 import io.waystation.controller.protocol.Message.DesiredStateResponse;
@@ -43,11 +44,11 @@ import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.Term;
 import io.waystation.spi.WaystationException;
-import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.spi.mastership.GroupWish;
 import io.waystation.spi.mastership.LogEnd;
 import io.waystation.spi.mastership.NextEra;
 
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -107,7 +108,7 @@ class CodecTest {
                 REPLACE,
                 new ChangeVoters(4, Map.of(A, 0, B, 7)),
                 RECORD_ELECTION,
-                new ChangeKeyValues(4, 0, Map.of("client-user.a", "x"), FeatureLevel.V3),
+                new ChangeKeyValues(4, 0, Map.of("client-user.a", "x"), SharedLimits.EXTENDED),
                 CHANGE_KEY_VALUES);
     }
 
@@ -214,8 +215,8 @@ class CodecTest {
 
     /** These commands are stored in the Raft log. */
     @ParameterizedTest
-    @CsvSource({"09,1", "0f,3", "10,4"})
-    void keepsTheFormatOfKeyValueChanges(String kind, int level) {
+    @CsvSource({"09,ORIGINAL", "0f,EXTENDED", "10,"})
+    void keepsTheFormatOfKeyValueChanges(String kind, @Nullable SharedLimits limits) {
         String stored =
                 "01"
                         + kind
@@ -225,8 +226,7 @@ class CodecTest {
                         + "0000000161"
                         + "0000000162";
         ByteBuffer bytes = ByteBuffer.wrap(HexFormat.of().parseHex(stored));
-        ChangeKeyValues command =
-                new ChangeKeyValues(4, 2, Map.of("a", "b"), new FeatureLevel(level));
+        ChangeKeyValues command = new ChangeKeyValues(4, 2, Map.of("a", "b"), limits);
         assertEquals(command, CommandCodec.decode(bytes));
         assertEquals(bytes, CommandCodec.encode(command));
     }

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import io.waystation.controller.ChangeKeyValues;
 import io.waystation.controller.KeyValues;
 import io.waystation.spi.NodeId;
-import io.waystation.spi.cluster.FeatureLevel;
 
 import org.junit.jupiter.api.Test;
 
@@ -27,12 +26,7 @@ final class KeyValueHistoryTest {
 
     private void change(Map<String, String> changes) {
         current =
-                current.apply(
-                                new ChangeKeyValues(
-                                        random.nextLong(),
-                                        current.revision(),
-                                        changes,
-                                        FeatureLevel.V3))
+                current.apply(new ChangeKeyValues(random.nextLong(), current.revision(), changes))
                         .keyValues();
         history.advance(current);
     }

@@ -5,7 +5,6 @@ import io.waystation.internal.access.ClientPort;
 import io.waystation.internal.access.ClientPort.State;
 import io.waystation.internal.alarm.SharedLimit;
 import io.waystation.spi.alarm.ReplicaAlarm;
-import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.spi.management.PluginMetric;
 import io.waystation.spi.protocol.ProtocolProvider;
 import io.waystation.wire.net.Acceptor;
@@ -102,9 +101,6 @@ final class ProtocolPort {
 
     /** Returns why the port must stay closed, or null. */
     private @Nullable State obstacle() {
-        if (!setup.features().isEnabled(FeatureLevel.V3)) {
-            return State.NOT_FINALIZED;
-        }
         if (!setup.protocols().isEnabled(name)) {
             return State.DISABLED;
         }

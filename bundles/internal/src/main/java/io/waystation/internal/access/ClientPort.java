@@ -14,8 +14,7 @@ public record ClientPort(String protocol, State state, String address, int conne
         STARTING,
         /** The operator has not enabled the protocol. */
         DISABLED,
-        /** The cluster's upgrade is not finalized. */
-        NOT_FINALIZED,
+
         /** The node or its site is cut off, so its clients should use another node. */
         ISOLATED,
         /** The port cannot be opened. An alarm gives the cause, and the node keeps trying. */

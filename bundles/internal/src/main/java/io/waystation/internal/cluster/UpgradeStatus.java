@@ -5,7 +5,7 @@ import java.util.List;
 /**
  * The feature levels of a cluster, as reported by one node.
  *
- * @param clusterId the id of the cluster; empty at feature level 1
+ * @param clusterId the id of the cluster; empty while the node is joining
  * @param featureLevel the level that is active on the reporting node
  * @param supportedLevel the highest level that the reporting node's release supports
  * @param nodes all known nodes, ordered by id

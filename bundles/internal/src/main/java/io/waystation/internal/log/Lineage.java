@@ -17,7 +17,7 @@ import java.util.List;
  * <p>An epoch is a sequence of records from one writer. A master generates a random {@linkplain
  * BatchRecord#epochId epoch id} whenever it starts writing, and puts it into each record. Two logs
  * that contain the same epoch are therefore identical up to the lower of the two positions at which
- * that epoch ends. Records written below feature level 3 belong to no epoch.
+ * that epoch ends. Records without an epoch id belong to no epoch.
  *
  * @param logId the id of the epoch that contains position 0; 0 if the log is empty or began without
  *     an epoch

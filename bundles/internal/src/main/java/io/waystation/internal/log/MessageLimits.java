@@ -3,9 +3,7 @@ package io.waystation.internal.log;
 /** Size limits of a message body, and of the record that stores one send request. */
 public final class MessageLimits {
 
-    /**
-     * The default limit on the body size. It is also the highest limit allowed at feature level 1.
-     */
+    /** The default limit on the body size. */
     public static final int BODY_BYTES_DEFAULT = 4 << 20;
 
     /**

@@ -67,8 +67,8 @@ public interface SiteAuthority {
     void awaitOtherSite();
 
     /**
-     * Reports the feature level of the other site. A log that is replicated between sites starts
-     * recording its {@link io.waystation.internal.log.Lineage} only once both sites are at level 3.
+     * Reports the feature level of the other site. Entries of the latest level are written only
+     * once both sites have it.
      */
     void observeFeatureLevel(int level);
 
@@ -98,8 +98,8 @@ public interface SiteAuthority {
     /**
      * Makes the log synchronous: every later record is acknowledged and delivered only after {@link
      * #confirm}. The mode is a log record, so it survives restarts, new masters and switchovers,
-     * until {@link #waiveMirror} or a promotion ends it. This site must be the primary, and both
-     * sites must be at feature level 3.
+     * until {@link #waiveMirror} or a promotion ends it. This site must be the primary, and the
+     * other site must have reported its level.
      *
      * @param epoch the expected number of the current site epoch
      * @return the end of the record. Once the mirror's log reaches it, a failover loses nothing

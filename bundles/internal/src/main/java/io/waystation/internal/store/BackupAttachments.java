@@ -13,7 +13,7 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipException;
 import java.util.zip.ZipFile;
 
-/** The zip file that holds a backup's plugins and audit log, from feature level 5. Stateless. */
+/** The zip file that holds a backup's plugins and audit log. Stateless. */
 public final class BackupAttachments {
     /** The file's name in a backup directory. */
     public static final String IN_BACKUP = "attachments.zip";

@@ -72,7 +72,7 @@ public interface GroupStore extends AutoCloseable {
     /**
      * Raises the reclaim position and the first offsets of queues. Like {@link #trim}, this change
      * becomes durable together with the frame that is applied next. A value below the current one
-     * has no effect. Requires feature level 4.
+     * has no effect.
      *
      * <p>A message below its queue's first offset is unreadable at once. Before the reclaim
      * position, the store may delete such messages, and every other kind of entry unless it is

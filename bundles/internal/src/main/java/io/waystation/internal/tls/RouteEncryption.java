@@ -6,16 +6,13 @@ import java.util.Locale;
 public enum RouteEncryption {
     /** All connections are encrypted and authenticated. */
     ENCRYPTED,
-    /**
-     * At least one connection is not encrypted: its peer runs an earlier release, or the cluster
-     * has no secret.
-     */
+    /** The connections are not encrypted, because the cluster has no secret. */
     PLAINTEXT,
     /** The name server has no connection to another one. */
     UNCONNECTED,
     /** The node exchanges no routes: it is standalone, or runs no name server. */
     NONE,
-    /** The node runs an earlier release, which does not report this. */
+    /** The node has not reported this. */
     UNKNOWN;
 
     /** Returns the name as it is written in the TLS status. */

@@ -14,8 +14,8 @@ import java.util.TreeSet;
 import java.util.function.Function;
 
 /**
- * The nodes and broker groups of a cluster. Immutable. It is empty on a standalone node and below
- * feature level 2.
+ * The nodes and broker groups of a cluster. Immutable. It is empty on a standalone node and before
+ * the first node has registered.
  *
  * @param revision increases with every change
  * @param clusterId the id of the cluster

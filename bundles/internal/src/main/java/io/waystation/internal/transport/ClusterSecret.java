@@ -33,7 +33,7 @@ public interface ClusterSecret {
     Set<NodeId> peersWithOtherSecret();
 
     /**
-     * Takes a step towards a new secret, and fsyncs it. Idempotent. Requires feature level 4.
+     * Takes a step towards a new secret, and fsyncs it. Idempotent.
      *
      * @return false, without a change, if this is not the secret that was last accepted
      * @throws io.waystation.spi.WaystationException {@code ERROR} if it cannot be stored

@@ -45,7 +45,7 @@ public interface NodeTransport {
 
     /**
      * Like {@link #open}, for a channel that carries secrets. Even without TLS, its messages are
-     * encrypted for each node whose release supports feature level 3.
+     * encrypted .
      */
     NodeChannel openConfidential(String name, ChannelListener listener);
 

@@ -9,6 +9,8 @@ import io.waystation.management.core.metadata.NodeMetadata;
 import io.waystation.management.core.state.KeyValueCache;
 import io.waystation.management.core.state.ManualController;
 import io.waystation.management.core.state.Setting;
+import io.waystation.spi.cluster.ClusterFeatures;
+import io.waystation.spi.cluster.ClusterId;
 import io.waystation.spi.cluster.FeatureLevel;
 
 import org.junit.jupiter.api.AfterEach;
@@ -23,11 +25,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalInt;
 
 /** Tests which installations open the ports of protocol plugins without being asked. */
 final class NodeProtocolsTest {
     private static final FeatureLevel NEW = FeatureLevel.LATEST;
-    private static final FeatureLevel OLD = new FeatureLevel(2);
+    private static final FeatureLevel OLD = FeatureLevel.BASE;
     private static final String KEY = Setting.PROTOCOLS.key();
 
     @TempDir Path directory = Path.of("");
@@ -40,7 +43,7 @@ final class NodeProtocolsTest {
         NodeMetadata node =
                 NodeMetadata.open(
                         Files.createDirectories(directory.resolve(name)),
-                        ManualController.features(level),
+                        level.equals(OLD) ? new Converted() : ManualController.features(level),
                         isStandalone ? Optional.empty() : Optional.of(store));
         running.put(name, node);
         return new NodeProtocols(node);
@@ -109,5 +112,23 @@ final class NodeProtocolsTest {
         store.publish();
         assertTrue(
                 nodes.stream().allMatch(node -> node.isEnabled("grpc") && !node.isEnabled("amqp")));
+    }
+
+    /** The features of a home of the second release that has just been opened. */
+    private static final class Converted implements ClusterFeatures {
+        @Override
+        public FeatureLevel level() {
+            return OLD;
+        }
+
+        @Override
+        public Optional<ClusterId> clusterId() {
+            return Optional.of(new ClusterId("abc"));
+        }
+
+        @Override
+        public OptionalInt convertedFrom() {
+            return OptionalInt.of(2);
+        }
     }
 }

@@ -6,6 +6,7 @@ import io.waystation.spi.text.Text;
 import org.osgi.annotation.versioning.ProviderType;
 
 import java.util.Optional;
+import java.util.OptionalInt;
 
 /**
  * The active feature level and the id of this node's cluster. Available from {@code
@@ -34,20 +35,30 @@ public interface ClusterFeatures {
         return new FixedFeatures(level, id);
     }
 
-    /** Returns the active feature level. */
+    /** Returns the active feature level, which is at least {@link FeatureLevel#BASE}. */
     FeatureLevel level();
 
     /**
-     * Returns the cluster id, or empty below feature level 2. The id never changes, with one
-     * exception: an id that an earlier release assigned to this node is replaced if it differs from
-     * the controller's.
+     * Returns the cluster id, or empty while this node {@linkplain #isJoining is joining}. An id
+     * that is not {@linkplain #isIdConfirmed confirmed} is replaced if it differs from the
+     * controller's.
      */
     Optional<ClusterId> clusterId();
 
+    /** Returns whether this node is new or emptied, and has yet to join or form a cluster. */
+    default boolean isJoining() {
+        return false;
+    }
+
     /**
-     * Returns whether this cluster or standalone node was created by the first Waystation release.
-     * The result is reliable only at feature level 2 or higher.
+     * Returns the level from which the data was raised to {@link FeatureLevel#BASE}, or empty if it
+     * was not. The result outlasts restarts, so that an interrupted conversion can be completed.
      */
+    default OptionalInt convertedFrom() {
+        return OptionalInt.empty();
+    }
+
+    /** Returns whether this cluster or standalone node was created by the first release. */
     default boolean isUpgradedFromFirstRelease() {
         return false;
     }
@@ -93,6 +104,23 @@ public interface ClusterFeatures {
                 feature,
                 required,
                 level());
+    }
+
+    /**
+     * Checks that this node is not {@linkplain #isJoining joining}.
+     *
+     * @throws WaystationException ({@code ERROR}) if it is
+     */
+    default void requireJoined(String feature) {
+        if (isJoining()) {
+            throw new WaystationException(
+                    WaystationException.Category.ERROR,
+                    Text.of(
+                            "NODE_JOINING",
+                            "{0} requires a node that has joined its cluster. Start all nodes and"
+                                    + " check 'waystation cluster status'.",
+                            feature));
+        }
     }
 
     /**

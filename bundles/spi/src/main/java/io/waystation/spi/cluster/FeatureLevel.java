@@ -11,32 +11,25 @@ import io.waystation.spi.Check;
  */
 public record FeatureLevel(int number) {
 
-    /** The formats of the first release. */
-    public static final FeatureLevel V1 = new FeatureLevel(1);
-
-    /** The formats added by the second release. */
-    public static final FeatureLevel V2 = new FeatureLevel(2);
-
-    /** The formats added by the third release. */
-    public static final FeatureLevel V3 = new FeatureLevel(3);
-
-    /** The formats added by the fourth release, 1.0.0. */
-    public static final FeatureLevel V4 = new FeatureLevel(4);
-
-    /** The formats added by the fifth release, 1.1.0. */
-    public static final FeatureLevel V5 = new FeatureLevel(5);
-
-    /** The formats added by the sixth release, 1.2.0. */
-    public static final FeatureLevel V6 = new FeatureLevel(6);
+    /**
+     * The lowest level at which a node runs, that of release 1.2.0. Older data is raised to it when
+     * it is opened.
+     */
+    public static final FeatureLevel BASE = new FeatureLevel(6);
 
     /** The formats added by 2.0.0, which is not released yet. New formats go into this level. */
     public static final FeatureLevel V7 = new FeatureLevel(7);
 
     /**
      * The highest level that this release supports. Do not gate a feature on this constant; use a
-     * numbered one such as {@link #V2}.
+     * numbered one such as {@link #V7}.
      */
     public static final FeatureLevel LATEST = V7;
+
+    /** What an operator can do about a node, site or witness that is below {@link #BASE}. */
+    public static final String WAYS_FORWARD =
+            "Either stop all nodes and upgrade them together, or roll through each release up to"
+                    + " 1.2.0 and run 'waystation cluster finalize-upgrade' after each.";
 
     public FeatureLevel {
         Check.input(number >= 1, "A feature level must be 1 or greater: %s", number);

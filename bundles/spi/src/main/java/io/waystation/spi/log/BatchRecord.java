@@ -127,7 +127,7 @@ public final class BatchRecord {
 
     /**
      * Returns the id of the {@linkplain Lineage epoch} in which this record was written. It is 0
-     * for a record written below feature level 3, and for a record that marks an offset gap.
+     * for an old record that has none, and for a record that marks an offset gap.
      */
     public long epochId() {
         return ((long) bytes.getInt(EPOCH_HIGH_AT) << Integer.SIZE)

@@ -76,64 +76,54 @@ public final class EntryKind {
     /** The filter with which a consumer group pops from a topic. Requires feature level 7. */
     public static final int POP_FILTER = 18;
 
-    /**
-     * Changes to JMS destinations, messages, connections and transactions. Requires feature level
-     * 2.
-     */
+    /** Changes to JMS destinations, messages, connections and transactions. */
     public static final int JMS_STATE = 24;
 
-    /** A JMS message, or a chunk of one. Requires feature level 2. */
+    /** A JMS message, or a chunk of one. */
     public static final int JMS_PAYLOAD = 25;
 
     /**
      * Names the primary site of a group that is replicated to another site for disaster recovery.
-     * Requires feature level 2.
      */
     public static final int SITE = 32;
 
     /**
      * Starts or ends synchronous mirroring to the other site, or records how much of the log that
-     * site has confirmed. Requires feature level 3.
+     * site has confirmed.
      */
     public static final int SITE_SYNC = 33;
 
     /**
      * A checkpoint of the retention state: the master's clock, whether retention is paused, and the
-     * retention counters. Requires feature level 2.
+     * retention counters.
      */
     public static final int RETENTION = 40;
 
     /**
      * Tracks which consumer offset resets the running consumers have applied and which are still
-     * pending. Requires feature level 2.
+     * pending.
      */
     public static final int OFFSET_RESET = 41;
 
-    /**
-     * How far a consumer group has received a queue again after a loss of data. Requires feature
-     * level 4.
-     */
+    /** How far a consumer group has received a queue again after a loss of data. */
     public static final int REDELIVERY = 46;
 
-    /** The group's data settings, such as its retention limits. Requires feature level 4. */
+    /** The group's data settings, such as its retention limits. */
     public static final int DATA_SETTINGS = 42;
 
-    /**
-     * Records a deleted topic or consumer group so that it can be undeleted. Requires feature level
-     * 4.
-     */
+    /** Records a deleted topic or consumer group so that it can be undeleted. */
     public static final int DELETION = 43;
 
-    /** Raises the first offsets of queues and the reclaim position. Requires feature level 4. */
+    /** Raises the first offsets of queues and the reclaim position. */
     public static final int RECLAIM = 44;
 
-    /** The dead letters of a queue that were processed out of order. Requires feature level 4. */
+    /** The dead letters of a queue that were processed out of order. */
     public static final int DEAD_LETTER_MARKS = 45;
 
-    /** How many messages have left topics, and why. Requires feature level 5. */
+    /** How many messages have left topics, and why. */
     public static final int REMOVALS = 47;
 
-    /** The readers that topics have in another broker group. Requires feature level 6. */
+    /** The readers that topics have in another broker group. */
     public static final int READERS = 48;
 
     /** A command for a Raft state machine that keeps its own log, separate from the broker's. */

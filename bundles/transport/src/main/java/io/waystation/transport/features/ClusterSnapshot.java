@@ -23,8 +23,7 @@ import java.util.stream.Stream;
  *
  * @param own this node's state and all nodes known to it
  * @param supported the highest feature level that each connected node supports, including this one
- * @param announced the last announcement of each connected node, including this one; nodes that run
- *     Waystation's first release send none
+ * @param announced the last announcement of each connected node, including this one
  */
 record ClusterSnapshot(
         Announcement own,
@@ -91,7 +90,13 @@ record ClusterSnapshot(
             return 2 * holders.size() > own.nodes().size() ? current.confirmed() : current;
         }
         long createdMs = holders.isEmpty() ? current.createdMs() : holders.getFirst().createdMs();
-        return new FeatureState(current.stage(), current.level(), controllerId, createdMs);
+        return new FeatureState(
+                current.stage(),
+                current.level(),
+                controllerId,
+                createdMs,
+                false,
+                current.convertedFrom());
     }
 
     private FeatureState join() {
@@ -101,16 +106,6 @@ record ClusterSnapshot(
         if (existing.isPresent()) {
             return existing.filter(state -> FeatureLevel.LATEST.isAtLeast(state.level()))
                     .orElse(own.state());
-        }
-        long old = supported.values().stream().filter(FeatureLevel.V1::equals).count();
-        long atLevelOne = old + states().filter(state -> state.stage() != Stage.JOINING).count();
-        if (atLevelOne > 0) {
-            // Adopt feature level 1 only if a majority of the peers is at that level, or if all
-            // peers have reported their level. Otherwise a single outdated peer could make this
-            // node join at a lower level than the rest of the cluster.
-            int peers = own.nodes().size() - 1;
-            boolean isCertain = 2 * atLevelOne > peers || old + announced.size() > peers;
-            return isCertain ? own.state().with(Stage.MEMBER, FeatureLevel.V1) : own.state();
         }
         // Create a new cluster only if all nodes are connected and have identical node lists. Every
         // node then computes the same cluster id and feature level.
@@ -135,7 +130,7 @@ record ClusterSnapshot(
 
     /**
      * Returns the announced state that determines the cluster id. This is the state with the oldest
-     * established id or, if no node has an established id, the one with the oldest proposed id.
+     * established id or, if all nodes are joining, the one with the oldest proposed id.
      */
     private FeatureState identity() {
         return states().filter(state -> state.clusterId().isPresent())
@@ -220,9 +215,7 @@ record ClusterSnapshot(
             return new NodeLevels(
                     node.value(), true, state.activeLevel().number(), level.number(), idOf(state));
         }
-        return FeatureLevel.V1.equals(level)
-                ? new NodeLevels(node.value(), true, 1, 1, "")
-                : new NodeLevels(node.value(), false, 0, 0, "");
+        return new NodeLevels(node.value(), false, 0, 0, "");
     }
 
     private static String idOf(FeatureState state) {

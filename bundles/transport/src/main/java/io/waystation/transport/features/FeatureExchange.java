@@ -6,7 +6,6 @@ import io.waystation.internal.transport.NodeTransport;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.alarm.ReplicaAlarms;
-import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.spi.env.NodeEnvironment;
 import io.waystation.spi.env.SerialExecutor;
 
@@ -22,7 +21,6 @@ import java.util.concurrent.TimeUnit;
 /** The channel to the other nodes, and the thread that acts on their announcements. Thread-safe. */
 final class FeatureExchange implements ChannelListener, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(FeatureExchange.class);
-    private static final String CHANNEL = "features";
 
     private static final long ANNOUNCE_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
 
@@ -55,9 +53,9 @@ final class FeatureExchange implements ChannelListener, AutoCloseable {
         this.features = features;
         this.environment = environment;
         this.alarms = alarms;
-        executor = environment.backgroundExecutor(CHANNEL, TASKS_MAX);
+        executor = environment.backgroundExecutor(NodeFeatures.CHANNEL, TASKS_MAX);
         this.transport = transport;
-        channel = transport.open(CHANNEL, this);
+        channel = transport.open(NodeFeatures.CHANNEL, this);
         executor.execute(this::tick);
     }
 
@@ -80,7 +78,8 @@ final class FeatureExchange implements ChannelListener, AutoCloseable {
                 features.peers().disconnect(from);
                 return;
             }
-            if (!announcement.equals(announcements.put(from, announcement))) {
+            if (features.peers().admit(from, announcement.state().level())
+                    && !announcement.equals(announcements.put(from, announcement))) {
                 executor.execute(features::reconcile);
             }
         } catch (WaystationException e) {
@@ -103,20 +102,13 @@ final class FeatureExchange implements ChannelListener, AutoCloseable {
         long nowNs = environment.clock().monotonicNs();
         long sinceNs = conflictsSinceNs.computeIfAbsent(peer, _ -> nowNs);
         boolean isRefused = own.isConfirmed() && other.isConfirmed();
-        // A peer below feature level 3 cannot reconcile its cluster id until it is upgraded, so
-        // a lasting difference raises no alarm.
-        boolean canReconcile =
-                features.peers()
-                        .supported()
-                        .getOrDefault(peer, FeatureLevel.V1)
-                        .isAtLeast(FeatureLevel.V3);
-        if (isRefused || (canReconcile && nowNs - sinceNs > RECONCILE_NS)) {
+        if (isRefused || nowNs - sinceNs > RECONCILE_NS) {
             new ForeignCluster(transport.self(), own.id().value(), peer, other.id().value())
                     .raise(alarms, isRefused);
         } else if (reported.add(peer)) {
             LOG.warn(
-                    "Node {} has cluster id {}, but this node has {}. Upgraded nodes take the"
-                            + " id of their controller",
+                    "Node {} has cluster id {}, but this node has {}. Both will take the id of"
+                            + " their controller",
                     peer,
                     other.id(),
                     own.id());

@@ -20,8 +20,7 @@ final class FeatureFile {
 
     /**
      * The files and directories whose presence shows that a node has already used the data
-     * directory. Waystation's first release wrote no state file, but always created at least one of
-     * these.
+     * directory. Every node creates at least one of them, even if it has no state file.
      */
     private static final List<String> EXISTING_DATA =
             List.of("groups", "controller", "management", "cluster-nodes");
@@ -31,6 +30,8 @@ final class FeatureFile {
      * on the restored data yet.
      */
     private static final String NEW_NODE_MARKER = StagedRestore.NEW_NODE;
+
+    private static final String DAMAGED = "cluster.properties.damaged";
 
     private final Path data;
     private final Path file;
@@ -43,6 +44,11 @@ final class FeatureFile {
     /** Returns whether no node has run on this data directory yet. */
     boolean isNewNode() {
         return isRestored() || EXISTING_DATA.stream().map(data::resolve).noneMatch(Files::exists);
+    }
+
+    /** Returns whether a state file has been {@linkplain #setAsideIfInvalid set aside}. */
+    boolean wasDamaged() {
+        return Files.exists(data.resolve(DAMAGED));
     }
 
     /** Returns whether this is the first start after a restore. */
@@ -95,7 +101,7 @@ final class FeatureFile {
             }
         }
         try {
-            DurableFiles.move(file, data.resolve("cluster.properties.damaged"));
+            DurableFiles.move(file, data.resolve(DAMAGED));
             return true;
         } catch (IOException e) {
             throw new WaystationException(Category.FATAL, "Cannot rename " + file + ": " + e, e);

@@ -11,25 +11,28 @@ import java.util.Optional;
  *
  * @param level the active feature level; while {@link Stage#JOINING}, the level that the node
  *     proposes
- * @param id the cluster id; if the active level is below 2, the id that the node proposes
+ * @param id the cluster id; while {@link Stage#JOINING}, the id that the node proposes
  * @param createdMs when the id was generated, in milliseconds since the epoch, or {@link
- *     #FIRST_RELEASE_MS}
- * @param isConfirmed whether the rest of the cluster is known to have the same id. Waystation's
- *     second release could leave the nodes of one cluster with different ids, so only confirmed ids
- *     distinguish clusters
+ *     #UNKNOWN_CREATION_MS}
+ * @param isConfirmed whether the rest of the cluster is known to have the same id. Only confirmed
+ *     ids distinguish clusters, because the nodes of a converted cluster can start with different
+ *     ones
+ * @param convertedFrom the level from which the data was raised when it was opened, or 0
  */
-record FeatureState(
-        Stage stage, FeatureLevel level, ClusterId id, long createdMs, boolean isConfirmed) {
+public record FeatureState(
+        Stage stage,
+        FeatureLevel level,
+        ClusterId id,
+        long createdMs,
+        boolean isConfirmed,
+        int convertedFrom) {
 
-    FeatureState(Stage stage, FeatureLevel level, ClusterId id, long createdMs) {
-        this(stage, level, id, createdMs, false);
+    public FeatureState(Stage stage, FeatureLevel level, ClusterId id, long createdMs) {
+        this(stage, level, id, createdMs, false, 0);
     }
 
-    /**
-     * The placeholder creation time of a cluster that was created by the first release, which did
-     * not record the time.
-     */
-    static final long FIRST_RELEASE_MS = 0;
+    /** The creation time of a cluster that did not record it, or has lost the record. */
+    public static final long UNKNOWN_CREATION_MS = 0;
 
     /**
      * Orders states by the creation time of their cluster ids, oldest first. The oldest proposed id
@@ -40,16 +43,14 @@ record FeatureState(
                     .thenComparing(state -> state.id().value());
 
     /** The origin of a node's feature level. The names are part of the stored format. */
-    enum Stage {
+    public enum Stage {
         /** The node belongs to no cluster. */
         STANDALONE,
         /**
          * The node has not yet determined whether it forms a new cluster or joins an existing one.
          */
         JOINING,
-        /**
-         * The node is a member of a cluster that has had this feature level since it was created.
-         */
+        /** The node is a member of a cluster that was created at this level, or converted to it. */
         MEMBER,
         /**
          * An operator raised the cluster to this feature level by finalizing an upgrade, or
@@ -59,11 +60,11 @@ record FeatureState(
     }
 
     FeatureLevel activeLevel() {
-        return stage == Stage.JOINING ? FeatureLevel.V1 : level;
+        return stage == Stage.JOINING ? FeatureLevel.BASE : level;
     }
 
     Optional<ClusterId> clusterId() {
-        return activeLevel().isAtLeast(FeatureLevel.V2) ? Optional.of(id) : Optional.empty();
+        return stage == Stage.JOINING ? Optional.empty() : Optional.of(id);
     }
 
     Optional<ClusterId> confirmedId() {
@@ -71,7 +72,7 @@ record FeatureState(
     }
 
     FeatureState confirmed() {
-        return new FeatureState(stage, level, id, createdMs, true);
+        return new FeatureState(stage, level, id, createdMs, true, convertedFrom);
     }
 
     /** Returns whether the two states belong to different clusters. */
@@ -80,7 +81,7 @@ record FeatureState(
     }
 
     FeatureState with(Stage nextStage, FeatureLevel nextLevel) {
-        return new FeatureState(nextStage, nextLevel, id, createdMs, isConfirmed);
+        return new FeatureState(nextStage, nextLevel, id, createdMs, isConfirmed, convertedFrom);
     }
 
     String encode() {
@@ -93,6 +94,7 @@ record FeatureState(
                 + "\ncreatedMs="
                 + createdMs
                 + "\n"
+                + (convertedFrom > 0 ? "convertedFrom=" + convertedFrom + "\n" : "")
                 // Store the confirmation as a second copy of the id. If either copy is damaged, the
                 // two differ and the id counts as unconfirmed.
                 + (isConfirmed ? "confirmedId=" + id + "\n" : "");
@@ -104,6 +106,9 @@ record FeatureState(
                 fields.level("featureLevel"),
                 fields.get("clusterId", ClusterId::new),
                 fields.get("createdMs", Long::valueOf),
-                fields.optional("confirmedId").equals(fields.optional("clusterId")));
+                fields.optional("confirmedId").equals(fields.optional("clusterId")),
+                fields.optional("convertedFrom").isEmpty()
+                        ? 0
+                        : fields.level("convertedFrom").number());
     }
 }

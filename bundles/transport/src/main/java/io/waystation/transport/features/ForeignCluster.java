@@ -22,10 +22,7 @@ public record ForeignCluster(NodeId self, String ownId, NodeId peer, String peer
      * @param isRefused whether the nodes refuse each other's connections
      */
     public void raise(ReplicaAlarms alarms, boolean isRefused) {
-        String effect =
-                isRefused
-                        ? "They exchange no data."
-                        : "Their ids come from an earlier release and could not be reconciled.";
+        String effect = isRefused ? "They exchange no data." : "Their ids could not be reconciled.";
         alarms.raise(
                 new ReplicaAlarm(
                         ALARM,

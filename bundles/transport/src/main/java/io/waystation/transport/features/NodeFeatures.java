@@ -13,6 +13,7 @@ import io.waystation.spi.cluster.ClusterId;
 import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.spi.env.NodeEnvironment;
 import io.waystation.spi.text.Text;
+import io.waystation.transport.conversion.LevelConversion;
 import io.waystation.transport.features.FeatureState.Stage;
 
 import org.jspecify.annotations.Nullable;
@@ -24,6 +25,7 @@ import java.security.SecureRandom;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -36,6 +38,9 @@ import java.util.concurrent.TimeUnit;
  */
 public final class NodeFeatures implements ClusterFeatures, ClusterUpgrade, AutoCloseable {
 
+    /** The transport channel on which nodes announce their states. */
+    public static final String CHANNEL = "features";
+
     private static final Logger LOG = LoggerFactory.getLogger(NodeFeatures.class);
     private static final long CONFIRM_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(10);
 
@@ -47,6 +52,7 @@ public final class NodeFeatures implements ClusterFeatures, ClusterUpgrade, Auto
     private final PeerLevels peers = new PeerLevels(this::requiredLevel);
     private final List<Path> newerLogs;
     private volatile FeatureState state;
+    private volatile boolean isConversionDue;
     private volatile @Nullable FeatureExchange exchange;
 
     // The following fields are guarded by this object's lock.
@@ -84,13 +90,15 @@ public final class NodeFeatures implements ClusterFeatures, ClusterUpgrade, Auto
         file = new FeatureFile(data);
         Optional<FeatureState> stored =
                 membership.load(file, isStandalone).or(() -> storeAssignedId(file, environment));
-        FeatureState loaded = stored.orElseGet(this::initialState);
+        FeatureState found = stored.orElseGet(this::initialState);
+        FeatureState loaded = LevelConversion.convert(found);
+        isConversionDue = !loaded.equals(found);
         Stage inCluster = loaded.stage() == Stage.STANDALONE ? Stage.JOINING : loaded.stage();
         FeatureState first =
                 loaded.with(isStandalone ? Stage.STANDALONE : inCluster, loaded.level());
         StandaloneLogs logs = new StandaloneLogs(data);
         boolean joinsWithNewerLevel =
-                first.stage() == Stage.JOINING && first.level().isAtLeast(FeatureLevel.V2);
+                first.stage() == Stage.JOINING && !FeatureLevel.BASE.isAtLeast(first.level());
         // Record the message logs whose format may be newer than the cluster supports. Such logs
         // were either written in standalone mode or restored from a backup. There is no state file
         // after a restore.
@@ -98,10 +106,14 @@ public final class NodeFeatures implements ClusterFeatures, ClusterUpgrade, Auto
             logs.record();
         }
         newerLogs = joinsWithNewerLevel ? logs.remaining() : List.of();
-        // If there is no state file, run at feature level 1 until one has been written. The node
+        // If there is no state file, run at the base level until one has been written. The node
         // can then start on a full disk without using a level that it has not persisted.
-        state = stored.isPresent() ? first : first.with(first.stage(), FeatureLevel.V1);
-        if (stored.equals(Optional.of(first))) {
+        state = stored.isPresent() ? first : first.with(first.stage(), FeatureLevel.BASE);
+        if (isConversionDue) {
+            if (isStandalone) {
+                convert();
+            }
+        } else if (stored.equals(Optional.of(first))) {
             logState();
         } else {
             tryMoveTo(first);
@@ -113,6 +125,9 @@ public final class NodeFeatures implements ClusterFeatures, ClusterUpgrade, Auto
      * replicate.
      */
     private FeatureLevel requiredLevel() {
+        if (isConversionDue) {
+            return FeatureLevel.LATEST;
+        }
         return newerLogs.isEmpty() ? level() : state.level();
     }
 
@@ -130,7 +145,8 @@ public final class NodeFeatures implements ClusterFeatures, ClusterUpgrade, Auto
                                         FeatureLevel.LATEST,
                                         id,
                                         environment.clock().wallMs(),
-                                        true));
+                                        true,
+                                        0));
         assigned.ifPresent(file::write);
         return assigned;
     }
@@ -143,10 +159,41 @@ public final class NodeFeatures implements ClusterFeatures, ClusterUpgrade, Auto
     private FeatureState initialState() {
         ClusterId id = ClusterId.generate(new SecureRandom());
         long nowMs = environment.clock().wallMs();
-        return file.isNewNode() || membership.isRejoining()
-                ? new FeatureState(Stage.JOINING, FeatureLevel.LATEST, id, nowMs)
-                : new FeatureState(
-                        Stage.MEMBER, FeatureLevel.V1, id, FeatureState.FIRST_RELEASE_MS);
+        if (file.isNewNode() || membership.isRejoining()) {
+            return new FeatureState(Stage.JOINING, FeatureLevel.LATEST, id, nowMs);
+        }
+        return file.wasDamaged()
+                ? new FeatureState(
+                        Stage.MEMBER, FeatureLevel.BASE, id, FeatureState.UNKNOWN_CREATION_MS)
+                : LevelConversion.ofFirstRelease(id);
+    }
+
+    /** Returns whether the stored level is still below {@link FeatureLevel#BASE}. */
+    public boolean isConversionDue() {
+        return isConversionDue;
+    }
+
+    /**
+     * Stores the converted state, which releases before 1.2.0 cannot open. A cluster node calls
+     * this after it has probed its peers, and before it starts anything else.
+     *
+     * @throws WaystationException if a peer runs an earlier release, or the state cannot be stored
+     */
+    public synchronized void convert() {
+        Optional<NodeId> older = peers.lastRefused();
+        if (older.isPresent()) {
+            throw new WaystationException(
+                    Category.FATAL,
+                    "Node %s cannot start: its data is at feature level %s, and node %s still runs an earlier release. The data has not been converted. %s"
+                            .formatted(
+                                    self,
+                                    state.convertedFrom(),
+                                    older.get(),
+                                    FeatureLevel.WAYS_FORWARD));
+        }
+        LOG.info("Converting the data from feature level {}", state.convertedFrom());
+        moveTo(state);
+        isConversionDue = false;
     }
 
     /**
@@ -213,7 +260,18 @@ public final class NodeFeatures implements ClusterFeatures, ClusterUpgrade, Auto
 
     @Override
     public boolean isUpgradedFromFirstRelease() {
-        return state.createdMs() == FeatureState.FIRST_RELEASE_MS;
+        return state.createdMs() == FeatureState.UNKNOWN_CREATION_MS;
+    }
+
+    @Override
+    public boolean isJoining() {
+        return state.stage() == Stage.JOINING;
+    }
+
+    @Override
+    public OptionalInt convertedFrom() {
+        int level = state.convertedFrom();
+        return level == 0 ? OptionalInt.empty() : OptionalInt.of(level);
     }
 
     @Override

@@ -3,9 +3,13 @@ package io.waystation.transport.features;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.cluster.FeatureLevel;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
@@ -16,13 +20,20 @@ public final class PeerLevels {
 
     private final Map<NodeId, Connection> connections = new ConcurrentHashMap<>();
     private final Supplier<FeatureLevel> required;
-    private volatile FeatureLevel minimum = FeatureLevel.V1;
+    private volatile FeatureLevel minimum = FeatureLevel.BASE;
+    private volatile @Nullable NodeId refused;
 
     /**
-     * A peer's connection. The identity of its close action distinguishes it from a connection that
-     * it replaced.
+     * A peer's connection. The identity of its actions distinguishes it from a connection that it
+     * replaced.
+     *
+     * @param supported the highest feature level that the peer supports
+     * @param close closes the connection; blocks until it is closed, except on the I/O thread
+     * @param admit connects the channels that wait until the peer's active level is known
+     * @param refuse logs a reason and closes the connection
      */
-    private record Connection(FeatureLevel supported, Runnable close) {}
+    public record Connection(
+            FeatureLevel supported, Runnable close, Runnable admit, Consumer<String> refuse) {}
 
     /**
      * Creates an empty registry.
@@ -51,18 +62,62 @@ public final class PeerLevels {
     }
 
     /**
-     * Records the highest feature level that a connected peer supports.
+     * Checks the level that an authenticated peer supports.
      *
-     * @param close closes the connection; blocks until it is closed, except on the I/O thread
+     * @return the reason for refusing the peer, or empty to accept it
+     */
+    public Optional<String> check(NodeId peer, FeatureLevel supported) {
+        FeatureLevel level = required();
+        if (supported.isAtLeast(level)) {
+            return Optional.empty();
+        }
+        refused = peer;
+        return Optional.of(
+                supported.isAtLeast(FeatureLevel.BASE)
+                        ? "(node %s) runs an older release that supports feature level %s, but this node requires level %s: upgrade that node"
+                                .formatted(peer, supported, level)
+                        : "(node %s) runs a release before 1.2.0, and is refused. %s"
+                                .formatted(peer, FeatureLevel.WAYS_FORWARD));
+    }
+
+    /** Returns the last peer that {@link #check} has refused. */
+    Optional<NodeId> lastRefused() {
+        return Optional.ofNullable(refused);
+    }
+
+    /**
+     * Admits or refuses a peer by the level that it has announced. Call it on the I/O thread.
+     *
+     * @return whether the peer is admitted
+     */
+    boolean admit(NodeId peer, FeatureLevel announced) {
+        Connection connection = connections.get(peer);
+        if (connection == null) {
+            return false;
+        }
+        if (announced.isAtLeast(FeatureLevel.BASE)) {
+            connection.admit().run();
+            return true;
+        }
+        connection
+                .refuse()
+                .accept(
+                        "(node %s) is still at feature level %s, and is refused. %s"
+                                .formatted(peer, announced, FeatureLevel.WAYS_FORWARD));
+        return false;
+    }
+
+    /**
+     * Records a connected peer.
+     *
      * @return the action to run when the connection closes
      */
-    public Runnable connected(NodeId peer, FeatureLevel supported, Runnable close) {
-        Connection connection = new Connection(supported, close);
+    public Runnable connected(NodeId peer, Connection connection) {
         connections.put(peer, connection);
-        if (!supported.isAtLeast(required())) {
+        if (!connection.supported().isAtLeast(required())) {
             // The required level was raised during the handshake, and this peer does not support
             // it.
-            close.run();
+            connection.close().run();
         }
         return () -> connections.remove(peer, connection);
     }

@@ -13,8 +13,8 @@ import java.util.stream.Stream;
 
 /**
  * Records the broker groups whose message logs already existed on this node when it joined a
- * cluster. These logs were written above feature level 1 by a standalone node, or were restored
- * from a backup. They must never be replicated to a node at a lower level. Not thread-safe.
+ * cluster. These logs were written by a standalone node, or were restored from a backup. They must
+ * never be replicated to a node at a lower level. Not thread-safe.
  */
 record StandaloneLogs(Path data) {
     private static final String FILE = "standalone-groups";

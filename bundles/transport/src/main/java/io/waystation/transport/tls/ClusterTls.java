@@ -10,7 +10,6 @@ import io.waystation.internal.transport.NodeTransport;
 import io.waystation.spi.Check;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.cluster.ClusterFeatures;
-import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.spi.text.Text;
 
 import org.jspecify.annotations.Nullable;
@@ -89,7 +88,7 @@ record ClusterTls(
 
     @Override
     public void createAuthority() {
-        if (features.isEnabled(FeatureLevel.V2)) {
+        if (!features.isJoining()) {
             service.change(UnaryOperator.identity());
         }
     }
@@ -109,7 +108,7 @@ record ClusterTls(
         if (mode == TlsPolicy.DISABLED && service.view().state() == null) {
             return;
         }
-        features.require(FeatureLevel.V2, "TLS");
+        features.requireJoined("TLS");
         service.change(state -> state.with(mode, clock.millis()));
     }
 
@@ -156,8 +155,6 @@ record ClusterTls(
     private void requireUsable(TlsIdentity authority) {
         NodeIssuer issuer = new NodeIssuer(authority);
         if (issuer.isConstrained()) {
-            // Earlier releases name localhost in every certificate, and do not report their hosts.
-            features.require(FeatureLevel.V3, "A CA with name constraints");
             List<String> absent = status().unreported();
             Check.input(
                     absent.isEmpty(),

@@ -8,9 +8,9 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * The stored form of the TLS files that hold a private key. From feature level 3, the first line is
- * the encrypted content. The following lines repeat what a node must know even without the key: the
- * TLS mode and the identity of the CA. Not thread-safe.
+ * The stored form of the TLS files that hold a private key. The first line is the encrypted
+ * content. The following lines repeat what a node must know even without the key: the TLS mode and
+ * the identity of the CA. Not thread-safe.
  */
 final class EncryptedFiles {
     private static final String NAME = "tls";

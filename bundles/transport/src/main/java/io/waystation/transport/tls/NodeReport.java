@@ -18,7 +18,7 @@ import java.util.TreeMap;
  * @param chains the node's certificate chains. The key is {@link #ISSUED}, {@link #CONFIGURED}, or
  *     the name of the setting that configures another port's certificate
  * @param problem the reason why the last certificate reload or renewal failed, or empty
- * @param hosts the hosts that the node's certificate must name; empty from an earlier release
+ * @param hosts the hosts that the node's certificate must name
  * @param routeExchange the {@link RouteEncryption#label} of its name server
  */
 record NodeReport(
@@ -74,7 +74,7 @@ record NodeReport(
                 TlsPolicy.parse(fields.text("mode")),
                 chains,
                 fields.text("problem"),
-                fields.text("hosts", "").lines().toList(),
-                fields.text("routeExchange", RouteEncryption.UNKNOWN.label()));
+                fields.text("hosts").lines().toList(),
+                fields.text("routeExchange"));
     }
 }

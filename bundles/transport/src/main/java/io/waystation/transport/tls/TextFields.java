@@ -32,7 +32,7 @@ final class TextFields {
         return values.getProperty(name, "");
     }
 
-    /** Returns a value that earlier releases do not write. */
+    /** Returns an optional value. */
     String text(String name, String absent) {
         return values.getProperty(name, absent);
     }

@@ -15,7 +15,6 @@ import io.waystation.spi.NodeId;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.alarm.ReplicaAlarm;
 import io.waystation.spi.cluster.ClusterFeatures;
-import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.spi.text.Text;
 
 import org.jspecify.annotations.Nullable;
@@ -134,7 +133,7 @@ public final class TlsService implements NodeTls, AutoCloseable {
     private synchronized void refreshEncryption() {
         ClusterFeatures known = features;
         try {
-            if (known != null && known.isEnabled(FeatureLevel.V3)) {
+            if (known != null && !known.isJoining()) {
                 directory.encryptKeys();
             }
             encryptionProblem = "";

@@ -9,7 +9,6 @@ import io.waystation.transport.features.FeatureState.Stage;
 
 import org.junit.jupiter.api.Test;
 
-import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 
@@ -22,48 +21,37 @@ final class ClusterSnapshotTest {
 
     @Test
     void nodeThatCreatedItsOwnClusterDoesNotFinalizeOthers() {
-        FeatureState own = state(Stage.MEMBER, 1, "own", 1);
-        assertEquals(own, snapshot(own, state(Stage.MEMBER, 2, "peer", 2), BOTH).next());
+        FeatureState own = state(Stage.MEMBER, 6, "own", 1);
+        assertEquals(own, snapshot(own, state(Stage.MEMBER, 7, "peer", 2), BOTH).next());
     }
 
     @Test
     void clusterIsNotCreatedWhileAPeerKnowsMoreNodes() {
-        FeatureState own = state(Stage.JOINING, 2, "own", 1);
+        FeatureState own = state(Stage.JOINING, 7, "own", 1);
         assertEquals(
                 own,
                 snapshot(
                                 own,
-                                state(Stage.JOINING, 2, "peer", 2),
+                                state(Stage.JOINING, 7, "peer", 2),
                                 Set.of(SELF, PEER, new NodeId("n3")))
                         .next());
     }
 
     @Test
-    void clusterThatGrowsFromAnUnfinalizedNodeStaysAtItsLevel() {
+    void newClusterWithANodeOfTheLastReleaseStartsAtItsLevel() {
         assertEquals(
-                state(Stage.MEMBER, 1, "peer", 1),
+                state(Stage.MEMBER, 6, "own", 1),
                 snapshot(
-                                state(Stage.JOINING, 2, "own", 2),
-                                state(Stage.JOINING, 1, "peer", 1),
-                                BOTH)
-                        .next());
-    }
-
-    @Test
-    void newClusterWithANodeOfTheSecondReleaseStartsAtLevelTwo() {
-        assertEquals(
-                state(Stage.MEMBER, 2, "own", 1),
-                snapshot(
-                                state(Stage.JOINING, 3, "own", 1),
-                                state(Stage.JOINING, 2, "peer", 2),
+                                state(Stage.JOINING, 7, "own", 1),
+                                state(Stage.JOINING, 6, "peer", 2),
                                 BOTH)
                         .next());
     }
 
     @Test
     void concurrentFinalizationsChooseTheSameId() {
-        FeatureState first = state(Stage.MEMBER, 1, "a", 7);
-        FeatureState second = state(Stage.MEMBER, 1, "b", 7);
+        FeatureState first = state(Stage.MEMBER, 6, "a", 7);
+        FeatureState second = state(Stage.MEMBER, 6, "b", 7);
         assertEquals(
                 snapshot(first, second, BOTH).finalized(),
                 snapshot(second, first, BOTH).finalized());
@@ -73,23 +61,8 @@ final class ClusterSnapshotTest {
     void existingIdWinsOverAnOlderProposal() {
         assertEquals(
                 state(Stage.FINALIZED, FeatureLevel.LATEST.number(), "peer", 9),
-                snapshot(state(Stage.MEMBER, 1, "own", 1), state(Stage.MEMBER, 2, "peer", 9), BOTH)
+                snapshot(state(Stage.JOINING, 7, "own", 1), state(Stage.MEMBER, 6, "peer", 9), BOTH)
                         .finalized());
-    }
-
-    @Test
-    void oneOldNodeDoesNotDecideTheLevelOfANodeWithAnEmptyDisk() {
-        NodeId third = new NodeId("n3");
-        Announcement own =
-                new Announcement(state(Stage.JOINING, 2, "own", 1), Set.of(SELF, PEER, third));
-        Map<NodeId, FeatureLevel> supported =
-                new HashMap<>(Map.of(SELF, FeatureLevel.LATEST, PEER, FeatureLevel.V1));
-        assertEquals(own.state(), new ClusterSnapshot(own, supported, Map.of(SELF, own)).next());
-
-        supported.put(third, FeatureLevel.V1);
-        assertEquals(
-                state(Stage.MEMBER, 1, "own", 1),
-                new ClusterSnapshot(own, supported, Map.of(SELF, own)).next());
     }
 
     private static FeatureState state(Stage stage, int level, String id, long createdMs) {

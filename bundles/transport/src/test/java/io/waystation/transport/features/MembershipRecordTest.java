@@ -34,7 +34,12 @@ final class MembershipRecordTest {
                 new MembershipRecord(
                         new NodeId("n1"),
                         new FeatureState(
-                                Stage.MEMBER, FeatureLevel.V2, new ClusterId("abc-1"), 5, true),
+                                Stage.MEMBER,
+                                new FeatureLevel(2),
+                                new ClusterId("abc-1"),
+                                5,
+                                true,
+                                0),
                         List.of("n2@mq2:10913", "n3@[::1]:10913"));
         assertEquals(STORED, record.encode());
         assertEquals(record, MembershipRecord.decode(STORED));

@@ -80,7 +80,7 @@ public enum JmsCommand {
     /**
      * Creates or replaces the policy for the {@link DestinationPattern} in the argument {@code
      * pattern}. All other arguments are {@linkplain JmsSetting settings}; there must be at least
-     * one. The policy for {@code >} holds the cluster's defaults. Requires feature level 3.
+     * one. The policy for {@code >} holds the cluster's defaults.
      */
     PUT_POLICY,
 
@@ -121,7 +121,7 @@ public enum JmsCommand {
     /**
      * Lists the destinations and durable subscriptions that can be undeleted, in the response field
      * {@code ITEMS}. The response's attribute {@code windowMs} is how long a deletion made now
-     * could be undone; it is 0 below feature level 4.
+     * could be undone.
      */
     LIST_DELETED,
 

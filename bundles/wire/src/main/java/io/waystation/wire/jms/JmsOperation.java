@@ -21,11 +21,11 @@ public enum JmsOperation {
      * <p>A client that needs the vendor syntax sets {@code VENDOR_SYNTAX}. A broker that supports
      * it repeats the flag in its response.
      *
-     * <p>From feature level 6, a gateway sets {@code HOLDER}, and optionally {@code REDELIVERS} and
-     * {@code TIMEOUT_MS}, which shortens the heartbeat timeout. Without {@code EPOCH}, it <em>takes
-     * over</em> a connection from another holder: the client id, temporary destinations, tokens and
-     * prepared branches stay, everything else is released, and sequence numbers start again. The
-     * former holder then gets {@link JmsError#CONNECTION_UNKNOWN}. With {@code ORIGIN}, the new
+     * <p>A gateway sets {@code HOLDER}, and optionally {@code REDELIVERS} and {@code TIMEOUT_MS},
+     * which shortens the heartbeat timeout. Without {@code EPOCH}, it <em>takes over</em> a
+     * connection from another holder: the client id, temporary destinations, tokens and prepared
+     * branches stay, everything else is released, and sequence numbers start again. The former
+     * holder then gets {@link JmsError#CONNECTION_UNKNOWN}. With {@code ORIGIN}, the new
      * connection's messages count as those of the named one for {@code NO_LOCAL}.
      */
     CONNECT(21000, false),
@@ -63,9 +63,8 @@ public enum JmsOperation {
      * <p>With {@code BATCH}, every refusal is {@link JmsError#BLOCKED}. That holds back the sends
      * {@code AFTER} this one, while the client repeats the messages singly to learn each outcome.
      *
-     * <p>From feature level 6, a send outside a transaction may have {@code STREAM} and {@code
-     * TOKEN}. If the stream's last successful send had the same token, it succeeds and stores
-     * nothing.
+     * <p>A send outside a transaction may have {@code STREAM} and {@code TOKEN}. If the stream's
+     * last successful send had the same token, it succeeds and stores nothing.
      *
      * <p>A gateway may set {@code MUST_WAIT}, {@code MAY_EXCEED} and {@code UNLIMITED}. From
      * feature level 7, several messages may name the same {@code UPLOAD}, whose body is then stored
@@ -94,8 +93,7 @@ public enum JmsOperation {
      * DURABLE}, {@code SHARED} and {@code NO_LOCAL} may also be set.
      *
      * <p>With {@code VENDOR_SYNTAX}, the name is a comma-separated list of {@linkplain
-     * DestinationPattern patterns}, and {@link VirtualTopics} applies. That flag and {@code
-     * EXCLUSIVE} require feature level 3.
+     * DestinationPattern patterns}, and {@link VirtualTopics} applies.
      */
     OPEN_CONSUMER(21009, true),
 
@@ -226,22 +224,22 @@ public enum JmsOperation {
     MANAGE(21026, false),
     /**
      * Gives the deliveries in {@code DELIVERY_IDS} the {@link JmsOutcome} that {@code NAME} names.
-     * The optional {@code REASON} explains a dead letter. Unknown ids are ignored. Feature level 6.
+     * The optional {@code REASON} explains a dead letter. Unknown ids are ignored.
      */
     SETTLE(21027, true),
-    /** Fails unless the user may send to the request field {@code DESTINATION}. Feature level 6. */
+    /** Fails unless the user may send to the request field {@code DESTINATION}. */
     CHECK_SEND(21028, false),
     /**
      * Reports the temporary destinations of the connection's user for as long as this socket is
      * open. Each is an element of a {@link #DELIVER} with {@code DESTINATION}, and with {@code
-     * DELETED} once it is gone. The existing ones precede the response. Feature level 6.
+     * DELETED} once it is gone. The existing ones precede the response.
      */
     WATCH_TEMPORARIES(21029, false),
 
     /**
      * Describes the durable subscription in the request field {@code NAME}. The response has {@code
      * DESTINATION}, {@code SELECTOR}, {@code SHARED} and {@code NO_LOCAL}. This request, {@link
-     * #OPEN_CONSUMER} and {@link #UNSUBSCRIBE} may set {@code GLOBAL}. Feature level 6.
+     * #OPEN_CONSUMER} and {@link #UNSUBSCRIBE} may set {@code GLOBAL}.
      */
     DESCRIBE_SUBSCRIPTION(21030, false);
 

@@ -44,10 +44,7 @@ public final class JmsProtocol {
     /** Maximum number of elements in {@code MESSAGES} or {@code ITEMS}. */
     public static final int LIST_SIZE_MAX = 10_000;
 
-    /**
-     * Maximum number of acknowledgements plus sent messages in a transaction or request. Below
-     * feature level 4, a message to a topic counts once for each matching subscription.
-     */
+    /** Maximum number of acknowledgements plus sent messages in a transaction or request. */
     public static final int TRANSACTION_SIZE_MAX = 50_000;
 
     /**

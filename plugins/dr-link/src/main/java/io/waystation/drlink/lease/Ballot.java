@@ -33,15 +33,12 @@ public record Ballot(
      */
     public static final long ANY_LOSS = Long.MAX_VALUE;
 
-    /**
-     * The value of {@link #bytes} for a failover that must lose no acknowledged write. It is below
-     * every write limit, so a voter that does not know the synchronous mode refuses.
-     */
+    /** The value of {@link #bytes} for a failover that must lose no acknowledged write. */
     public static final long NO_LOSS = -1;
 
     /**
-     * The longest lease. It is the only duration before feature level 3, so every voter that does
-     * not know the actual duration is safe if it assumes this one.
+     * The longest lease. A voter that does not know the actual duration is safe if it assumes this
+     * one.
      */
     public static final long LEASE_NS_MAX = TimeUnit.SECONDS.toNanos(10);
 
@@ -64,7 +61,7 @@ public record Ballot(
                 position);
     }
 
-    /** Creates a ballot with only the fields that exist before feature level 3. */
+    /** Creates a ballot for the longest lease, without log positions. */
     public Ballot(Motion motion, long logId, int epoch, long bytes) {
         this(motion, logId, epoch, bytes, LEASE_NS_MAX, -1, -1);
     }
@@ -94,7 +91,7 @@ public record Ballot(
                 mirrorPosition);
     }
 
-    /** Returns whether the ballot uses a field of feature level 3. */
+    /** Returns whether the ballot uses one of the optional fields. */
     public boolean isExtended() {
         return leaseNs != LEASE_NS_MAX || position >= 0;
     }

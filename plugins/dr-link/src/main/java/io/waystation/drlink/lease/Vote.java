@@ -12,7 +12,7 @@ public enum Vote {
             Text.of(
                     "FAILOVER_LOSS_UNBOUNDED",
                     "the mirror may be further behind than dr.lag.bytesMax allows")),
-    /** The response to {@link Ballot#NO_LOSS} only, which no earlier release sends. */
+    /** The response to {@link Ballot#NO_LOSS} only. */
     MAY_LOSE_WRITES(
             Text.of(
                     "FAILOVER_MAY_LOSE_WRITES",

@@ -16,7 +16,7 @@ import java.util.regex.Pattern;
  * Stores a voter's durable state in one file per log. The file has a single line with the format
  * version, the site epoch, whether that epoch is revoked, and the granted write limit. Version 2
  * appends the lease duration and the required and waived positions. It is written only after a
- * ballot of feature level 3.
+ * ballot with the optional fields.
  */
 public record VoteFiles(Path directory) implements VoteStore {
     private static final Pattern LINE =

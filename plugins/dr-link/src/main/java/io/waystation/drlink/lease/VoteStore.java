@@ -22,7 +22,7 @@ public interface VoteStore {
         /** The state of a voter that has never voted. */
         public static final Promise NONE = new Promise(0, false, 0);
 
-        /** Creates a state with only the fields that exist before feature level 3. */
+        /** Creates a state for the longest lease, without log positions. */
         public Promise(int epoch, boolean isRevoked, long bytesLimit) {
             this(epoch, isRevoked, bytesLimit, Ballot.LEASE_NS_MAX, -1, -1);
         }

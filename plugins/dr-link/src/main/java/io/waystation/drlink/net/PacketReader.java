@@ -89,7 +89,7 @@ public final class PacketReader {
         return buffer.hasRemaining();
     }
 
-    /** Reads the codes of a wording that was read before. An earlier release sends none. */
+    /** Reads the codes of a wording that was read before. They are optional. */
     public Text withCodes(String english) {
         return Text.decode(english, hasMore() ? text() : "");
     }

@@ -18,6 +18,7 @@ import io.waystation.internal.site.SiteStatus;
 import io.waystation.spi.Check;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
+import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.spi.log.BatchRecord;
 import io.waystation.spi.text.Text;
 
@@ -150,14 +151,13 @@ public final class LinkCodec {
                 .text(report.zone())
                 .flag(report.hasWitness())
                 .list(report.groups(), LinkCodec::putGroup);
-        if (report.knowsSync()) {
-            out.list(report.groups(), (to, group) -> to.section(fields -> putAdded(fields, group)));
-            out.list(
-                    report.votes().entrySet(),
-                    (to, vote) ->
-                            to.section(fields ->
-                                    putPromise(fields.number(vote.getKey()), vote.getValue())));
-        }
+
+        out.list(report.groups(), (to, group) -> to.section(fields -> putAdded(fields, group)));
+        out.list(
+                report.votes().entrySet(),
+                (to, vote) ->
+                        to.section(fields ->
+                                putPromise(fields.number(vote.getKey()), vote.getValue())));
     }
 
     static NodeReport report(PacketReader in) {
@@ -166,9 +166,12 @@ public final class LinkCodec {
         String zone = in.text();
         boolean hasWitness = in.flag();
         List<GroupReport> groups = in.list(LinkCodec::group);
-        if (!in.hasMore()) {
-            return new NodeReport(site, node, zone, hasWitness, groups, false, Map.of());
-        }
+        Check.input(
+                in.hasMore(),
+                "Node %s of site %s runs a release before 1.2.0, and is refused. %s",
+                node,
+                site,
+                FeatureLevel.WAYS_FORWARD);
         List<PacketReader> sections = in.list(PacketReader::section);
         Check.input(sections.size() == groups.size(), "Malformed link message");
         List<GroupReport> extended =
@@ -177,10 +180,10 @@ public final class LinkCodec {
                         .toList();
         Map<Long, VoteStore.Promise> votes = new TreeMap<>();
         in.list(PacketReader::section).forEach(vote -> votes.put(vote.number(), promise(vote)));
-        return new NodeReport(site, node, zone, hasWitness, extended, true, votes);
+        return new NodeReport(site, node, zone, hasWitness, extended, votes);
     }
 
-    /** Encodes the fields of a group's report that the previous release does not have. */
+    /** Encodes the fields of a group's report that follow the list of all groups. */
     private static void putAdded(PacketWriter out, GroupReport group) {
         SiteStatus status = group.status();
         if (status != null) {

@@ -11,7 +11,7 @@ import io.waystation.spi.text.Text;
  * @param reason why the configured mode is not in force, as a sentence; otherwise empty
  */
 public record ModeReport(boolean isSyncConfigured, Phase phase, long required, Text reason) {
-    /** The report of any other replica, and of an earlier release. */
+    /** The report of any other replica. */
     public static final ModeReport NONE = new ModeReport(false, Phase.ASYNC, -1, Text.EMPTY);
 
     /** The states of the link. Their names are part of the link's protocol. */

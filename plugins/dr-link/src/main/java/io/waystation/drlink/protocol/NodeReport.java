@@ -11,7 +11,6 @@ import java.util.Map;
  *
  * @param hasWitness whether the node is configured with a witness, and so writes only under a site
  *     lease
- * @param knowsSync whether the node's release has the synchronous mode
  * @param votes the state of the node's voter by log id, for the logs that it has voted on since it
  *     started
  */
@@ -21,5 +20,4 @@ public record NodeReport(
         String zone,
         boolean hasWitness,
         List<GroupReport> groups,
-        boolean knowsSync,
         Map<Long, VoteStore.Promise> votes) {}

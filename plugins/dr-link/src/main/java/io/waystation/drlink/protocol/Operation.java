@@ -8,28 +8,22 @@ public enum Operation {
     REPORT,
     VOTE,
     FETCH,
-    /** Starts a {@link RecordStream}. It is sent only to a site at feature level 3. */
+    /** Starts a {@link RecordStream}. */
     STREAM,
     DIGEST,
     CREATE_SNAPSHOT,
     STAGED_SNAPSHOT,
     READ_FILE,
-    /** Queries a {@link RemoteSnapshotLog}. It is sent only to a site at feature level 3. */
+    /** Queries a {@link RemoteSnapshotLog}. */
     SNAPSHOT_LOG,
     SWITCHOVER,
     FAILOVER,
     RESEED,
     SETTINGS,
-    /** Carries a management message. A node of an earlier release responds with an error. */
+    /** Carries a management message. */
     MANAGE,
-    /**
-     * Requests a replica's log lineage (its history of epochs). It is sent only to a site at
-     * feature level 3.
-     */
+    /** Requests a replica's log lineage (its history of epochs). */
     LINEAGE,
-    /**
-     * Assigns a log id to a group on the witness. A witness of an earlier release responds with an
-     * error.
-     */
+    /** Assigns a log id to a group on the witness. */
     ASSIGN_LOG
 }

@@ -51,23 +51,6 @@ public record RemoteNode(LinkClient client) {
                 .constant(Vote.class);
     }
 
-    /**
-     * Fetches the records that follow the given log position. If there are none, the node waits
-     * briefly for new ones (long poll).
-     */
-    public LogSource.Read fetch(GroupName group, LogPoint after, Bandwidth bandwidth) {
-        PacketReader response =
-                client.call(
-                        out ->
-                                LinkCodec.putPoint(
-                                        begin(out, Operation.FETCH, group)
-                                                .number(bandwidth.requestBytes()),
-                                        after),
-                        READ_TIMEOUT_MS);
-        bandwidth.charge(response.wireBytes());
-        return LinkCodec.read(response);
-    }
-
     /** Checks whether the node's log contains a record with the given end position and checksum. */
     public LogSource.Match match(GroupName group, LogPoint point) {
         return client.call(

@@ -9,8 +9,7 @@ import java.util.Map;
 
 /**
  * The users and settings that were last fetched from a node. A request names their versions, and
- * the response omits the values of the sections that still have that version. An earlier release
- * ignores the versions and sends everything. Immutable.
+ * the response omits the values of the sections that still have that version. Immutable.
  */
 public record RemoteSettings(List<Section> sections) {
     public static final RemoteSettings NONE = new RemoteSettings(List.of());
@@ -25,10 +24,7 @@ public record RemoteSettings(List<Section> sections) {
 
     /** Writes the response to a request. */
     public static void serve(List<Section> own, PacketReader in, PacketWriter out) {
-        List<Section> known =
-                in.hasMore()
-                        ? in.list(from -> new Section(from.text(), from.number(), Map.of()))
-                        : List.of();
+        List<Section> known = in.list(from -> new Section(from.text(), from.number(), Map.of()));
         out.list(replace(own, known), LinkCodec::putSection);
     }
 

@@ -7,7 +7,6 @@ import io.waystation.internal.store.SnapshotLog;
 import io.waystation.spi.Check;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.Term;
-import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.spi.log.FrameKind;
 import io.waystation.spi.log.LogFrame;
 
@@ -34,7 +33,7 @@ public final class RemoteSnapshotLog implements SnapshotLog {
     private final GroupName group;
     private final long snapshotId;
     private final Bandwidth bandwidth;
-    private final boolean mayReclaim;
+
     private @Nullable Extent extent;
 
     private enum Query {
@@ -42,7 +41,7 @@ public final class RemoteSnapshotLog implements SnapshotLog {
         INDEX_AFTER,
         SUMMARY,
         FRAMES,
-        // The following queries need feature level 4.
+
         RANGES,
         RECLAIMED,
         STATE
@@ -54,16 +53,11 @@ public final class RemoteSnapshotLog implements SnapshotLog {
      * @param featureLevel the level of the other node's site
      */
     public RemoteSnapshotLog(
-            LinkClient client,
-            GroupName group,
-            long snapshotId,
-            Bandwidth bandwidth,
-            int featureLevel) {
+            LinkClient client, GroupName group, long snapshotId, Bandwidth bandwidth) {
         this.client = client;
         this.group = group;
         this.snapshotId = snapshotId;
         this.bandwidth = bandwidth;
-        this.mayReclaim = featureLevel >= FeatureLevel.V4.number();
     }
 
     /** Responds to the query that follows the snapshot's id in a request. */
@@ -130,10 +124,8 @@ public final class RemoteSnapshotLog implements SnapshotLog {
 
     @Override
     public List<Range> reclaimed() {
-        return mayReclaim
-                ? call(Query.RANGES, out -> {}, READ_TIMEOUT_MS)
-                        .list(in -> new Range(in.number(), in.number(), in.number()))
-                : List.of();
+        return call(Query.RANGES, out -> {}, READ_TIMEOUT_MS)
+                .list(in -> new Range(in.number(), in.number(), in.number()));
     }
 
     @Override
@@ -143,12 +135,10 @@ public final class RemoteSnapshotLog implements SnapshotLog {
 
     @Override
     public Optional<ByteBuffer> state(byte[] key) {
-        return mayReclaim
-                ? call(Query.STATE, out -> out.text(HexFormat.of().formatHex(key)), SCAN_TIMEOUT_MS)
-                        .list(PacketReader::bytes)
-                        .stream()
-                        .findFirst()
-                : Optional.empty();
+        return call(Query.STATE, out -> out.text(HexFormat.of().formatHex(key)), SCAN_TIMEOUT_MS)
+                .list(PacketReader::bytes)
+                .stream()
+                .findFirst();
     }
 
     private Batch readBatch(Query query, long from, long to, int bytesMax) {

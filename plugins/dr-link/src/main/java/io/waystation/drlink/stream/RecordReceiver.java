@@ -24,7 +24,7 @@ import java.util.function.BooleanSupplier;
  * confirms each commit, and closes the connection when it has become obsolete, even while the
  * caller is blocked on a primary that does not respond. Not thread-safe.
  */
-public final class RecordReceiver implements RecordFeed {
+public final class RecordReceiver implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RecordReceiver.class);
     private static final long CHECK_INTERVAL_NS =
             TimeUnit.MILLISECONDS.toNanos(RecordStream.HEARTBEAT_MS);
@@ -75,7 +75,10 @@ public final class RecordReceiver implements RecordFeed {
                         new RecordStream.Feedback(start, bytesLimit(start.bytes())));
     }
 
-    @Override
+    /**
+     * Waits briefly for the next read, which may have no records. Returns empty if the stream has
+     * ended and the mirror should open another.
+     */
     public Optional<LogSource.Read> next() {
         try {
             return Optional.of(

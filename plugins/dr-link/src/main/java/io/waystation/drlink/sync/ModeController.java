@@ -68,16 +68,12 @@ public final class ModeController {
      * What the primary knows about the other nodes.
      *
      * @param latest the mirror's latest confirmation in this epoch
-     * @param obstacle why no synchronous period can start, as a sentence; otherwise empty
      * @param isWaiverRecorded whether the voters have granted a waiver of the current period, or
      *     there are no voters
      * @param waivedByAnyVoter the highest waived position that a voter has reported, or -1
      */
     public record Peers(
-            @Nullable Confirmation latest,
-            Text obstacle,
-            boolean isWaiverRecorded,
-            long waivedByAnyVoter) {}
+            @Nullable Confirmation latest, boolean isWaiverRecorded, long waivedByAnyVoter) {}
 
     /** Creates a controller for a replica that has just become the master of the primary site. */
     public ModeController(LongSupplier clockNs, Log log, SiteStatus own) {
@@ -101,7 +97,6 @@ public final class ModeController {
         isEndPending = !end.isDone();
         boolean mayStart =
                 policy.isSync()
-                        && peers.obstacle().isEmpty()
                         && start.isDone()
                         && !mayBeEnded
                         && delay.isWithin(nowNs, START_DELAY_NS_MAX);
@@ -111,12 +106,10 @@ public final class ModeController {
             }
             return asynchronous(
                     policy,
-                    peers.obstacle().isEmpty()
-                            ? Text.of(
-                                    "MIRROR_CATCHING_UP",
-                                    "The primary continues without the mirror until it has caught"
-                                            + " up.")
-                            : peers.obstacle());
+                    Text.of(
+                            "MIRROR_CATCHING_UP",
+                            "The primary continues without the mirror until it has caught"
+                                    + " up."));
         }
         boolean isLost = delay.waitedNs(nowNs) > policy.timeoutNs();
         if (!policy.isSync() || (isLost && policy.mayContinue()) || mayBeEnded) {

@@ -7,7 +7,6 @@ import io.waystation.replication.masterslave.Message.Offer;
 import io.waystation.replication.masterslave.Message.Probe;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.Term;
-import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.spi.mastership.GroupDecision;
 import io.waystation.spi.mastership.LogEnd;
 import io.waystation.spi.replication.ReplicaContext;
@@ -149,11 +148,8 @@ final class LateReplicas {
         // An in-sync replica cannot be ahead in committed records once this master's log is
         // verified to be up to date.
         boolean mayBeAhead = !log.isVerified() || !inSync.contains(follower.node());
-        boolean canDecode = context.environment().features().isEnabled(FeatureLevel.V3);
         Offer offer =
-                mayBeAhead && canDecode && nowNs() - firstNs < OFFER_TIMEOUT_NS
-                        ? offer(hello, probe)
-                        : null;
+                mayBeAhead && nowNs() - firstNs < OFFER_TIMEOUT_NS ? offer(hello, probe) : null;
         if (offer != null) {
             offers.put(follower.node(), new Offered(offer, hello.registration(), firstNs));
         }

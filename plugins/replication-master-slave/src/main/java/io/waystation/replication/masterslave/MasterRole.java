@@ -11,7 +11,6 @@ import io.waystation.spi.NodeId;
 import io.waystation.spi.Term;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
-import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.spi.log.BatchRecord;
 import io.waystation.spi.log.EntryKind;
 import io.waystation.spi.log.FrameKind;
@@ -268,8 +267,6 @@ final class MasterRole implements Role {
                 && !inSync.isChanging()
                 && !late.isYielding()
                 && !wasFenced
-                // Before level 4, a slave may end its session after 500 ms without a heartbeat.
-                && context.environment().features().isEnabled(FeatureLevel.V4)
                 && followers.values().stream().allMatch(this::needsNothing);
     }
 

@@ -32,8 +32,7 @@ import java.util.List;
  *
  * <p>A master with no records after the probed index may send an {@link Offer} instead of a probe.
  * If the slave has all of the master's records and additional ones, it requests a hand-over with an
- * {@link Accept}. A slave running an earlier release ignores the offer, and repeats its hello until
- * it receives a probe.
+ * {@link Accept}.
  *
  * <p>The master sends a {@link Rebuild} at any time if it has trimmed frames that the slave lacks.
  */
@@ -68,7 +67,7 @@ sealed interface Message {
      * no higher than the slave's proposed index.
      *
      * @param isLossless whether the master has every record that was acknowledged in the previous
-     *     term. It is encoded as an optional trailing byte, which earlier releases ignore.
+     *     term. It is encoded as an optional trailing byte.
      */
     record Probe(Term term, long session, long index, Term indexTerm, boolean isLossless)
             implements Message {

@@ -20,9 +20,6 @@ import io.waystation.replication.masterslave.Message.Rebuild;
 import io.waystation.spi.Term;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
-import io.waystation.spi.cluster.ClusterFeatures;
-import io.waystation.spi.cluster.ClusterId;
-import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.spi.mastership.Reach;
 import io.waystation.spi.replication.GroupOptions;
 import io.waystation.spi.replication.GroupOptions.BelowMinimum;
@@ -85,17 +82,10 @@ class MasterTest {
     }
 
     @Test
-    void anIdleMasterSendsFewHeartbeatsOnceEverySlaveToleratesThat() {
+    void anIdleMasterSendsFewHeartbeats() {
         ReplicaFixture master = quietMaster();
         master.advanceMs(9_000);
         assertEquals(2 * 3, master.sent.size());
-
-        master.environment.setFeatures(
-                ClusterFeatures.fixed(FeatureLevel.V3, new ClusterId("test")));
-        master.advanceMs(1_000);
-        master.sent.clear();
-        master.advanceMs(9_000);
-        assertEquals(2 * 60, master.sent.size());
     }
 
     @Test

@@ -14,8 +14,6 @@ import io.waystation.internal.store.SnapshotAssembly;
 import io.waystation.internal.store.SnapshotLog;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
-import io.waystation.spi.cluster.ClusterFeatures;
-import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.store.lmdb.backup.Backup;
 import io.waystation.store.lmdb.env.Directories;
 import io.waystation.system.server.DiskImage;
@@ -337,24 +335,6 @@ class FailbackTest {
 
         assertTrue(sites.a.state().seeding().reusedBytes() > SEGMENT_BYTES);
         assertEquals(1, sites.a.retained(sites.a.nodes.getFirst()).size());
-        assertEqualSites();
-    }
-
-    @Test
-    @Tag("full")
-    @Tag("dr")
-    void sitesBelowFeatureLevel3CopyAllFiles() throws Exception {
-        create("single", "single");
-        sites.a.features = ClusterFeatures.fixed(FeatureLevel.V2, null);
-        sites.b.features = sites.a.features;
-        sites.start();
-        fill(sites.a, 2);
-        failOver();
-
-        SeedingProgress progress = failBack();
-
-        assertEquals(0, progress.reusedBytes());
-        assertTrue(progress.transferredBytes() > 2 * SEGMENT_BYTES);
         assertEqualSites();
     }
 

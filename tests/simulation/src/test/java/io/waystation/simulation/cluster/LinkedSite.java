@@ -257,7 +257,6 @@ final class LinkedSite implements AutoCloseable {
                 new GroupSetup.Pending(
                         List.of(1_000L),
                         3_600_000,
-                        1 << 20,
                         new GroupSetup.Transactions(6_000, 30_000, 15, 3_600_000)));
     }
 

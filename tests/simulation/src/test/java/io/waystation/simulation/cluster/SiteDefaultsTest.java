@@ -85,7 +85,7 @@ class SiteDefaultsTest {
     @Tag("dr")
     void anUpgradedMirrorTakesOverUntilItsOperatorHasChosen() throws Exception {
         try (TwoSites sites = sites("single")) {
-            sites.a.features = ClusterFeatures.fixed(FeatureLevel.V6, null);
+            sites.a.features = ClusterFeatures.fixed(FeatureLevel.BASE, null);
             sites.b.features = sites.a.features;
             sites.addWitnessOnly();
             sites.start();

@@ -78,13 +78,15 @@ class SiteFencingTest {
     }
 
     @Test
-    void aGroupWithDataIsLinkedOnlyAtFeatureLevelTwoAndThenSeeded() throws Exception {
-        sites.a.features = ClusterFeatures.fixed(FeatureLevel.V1, null);
+    void anOutdatedPrimaryIsRefusedAndSeedsTheMirrorAfterItsUpgrade() throws Exception {
+        sites.a.features = ClusterFeatures.fixed(new FeatureLevel(5), null);
         sites.a.start();
         sites.b.start();
         Map<Long, String> expected = sites.a.send("old", 10);
-        sites.await("the refusal", () -> sites.b.state().detail().contains("finalize-upgrade"));
+        sites.await(
+                "the refusal", () -> sites.b.state().detail().contains(FeatureLevel.WAYS_FORWARD));
         assertRefused("no usable copy", () -> sites.b.link().failover(GROUP, "b"));
+
         sites.a.stop();
         sites.a.features = ClusterFeatures.latest();
         sites.a.start();

@@ -59,14 +59,14 @@ class SiteRecoveryTest {
     @Test
     @Tag("full")
     @Tag("dr")
-    void aMirrorAtALowerFeatureLevelIsReportedAndFollowsAfterItsUpgrade() throws Exception {
+    void anOutdatedMirrorIsRefusedAndFollowsAfterItsUpgrade() throws Exception {
         try (TwoSites sites = new TwoSites(directory, "single", "single")) {
-            sites.b.features = ClusterFeatures.fixed(FeatureLevel.V1, null);
+            sites.b.features = ClusterFeatures.fixed(new FeatureLevel(5), null);
             sites.a.start();
             sites.b.start();
             sites.await(
                     "the refusal",
-                    () -> sites.a.state().detail().contains("Upgrade and finalize the mirror"));
+                    () -> sites.a.state().detail().contains(FeatureLevel.WAYS_FORWARD));
             Map<Long, String> expected = sites.a.send("unharmed", 3);
             sites.await("the alarm", () -> sites.a.alarms().contains("DR_LINK"));
 

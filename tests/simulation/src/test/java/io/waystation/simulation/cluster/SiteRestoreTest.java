@@ -1,7 +1,6 @@
 package io.waystation.simulation.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.waystation.internal.log.Lineage;
@@ -11,8 +10,6 @@ import io.waystation.internal.site.SiteRole;
 import io.waystation.internal.site.SiteStatus;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
-import io.waystation.spi.cluster.ClusterFeatures;
-import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.store.lmdb.backup.Backup;
 import io.waystation.wire.ResponseCode;
 
@@ -21,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -41,15 +39,15 @@ class SiteRestoreTest {
 
     @Test
     void quarantinesWritesOfRestoredPrimaryBeforeFinalization() throws Exception {
-        quarantinesWritesOfRestoredPrimary(2, 0);
+        quarantinesWritesOfRestoredPrimary(0);
     }
 
     @ParameterizedTest
-    @CsvSource({"3,0", "2," + GAP, "3," + GAP})
+    @ValueSource(longs = GAP)
     @Tag("full")
     @Tag("dr")
-    void quarantinesWritesOfRestoredPrimary(int level, long gap) throws Exception {
-        try (TwoSites sites = start("single", "single", level)) {
+    void quarantinesWritesOfRestoredPrimary(long gap) throws Exception {
+        try (TwoSites sites = start("single", "single")) {
             Map<Long, String> expected = sites.a.send("backed up", 5);
             Backup backup = sites.a.backUp("backup");
             expected.putAll(sites.a.send("first", 20));
@@ -71,7 +69,7 @@ class SiteRestoreTest {
     @Tag("full")
     @Tag("dr")
     void aBrokenPooledConnectionDoesNotHideANodesReport() throws Exception {
-        try (TwoSites sites = start("single", "single", 3)) {
+        try (TwoSites sites = start("single", "single")) {
             // The primary's polls are the only traffic in this direction.
             sites.cutConnections("a", "b");
             sites.heal();
@@ -85,11 +83,11 @@ class SiteRestoreTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"single,sync,2", "raft,single,3"})
+    @CsvSource({"single,sync", "raft,single"})
     @Tag("full")
     @Tag("dr")
-    void quarantinesWritesOfRolledBackPrimary(String atA, String atB, int level) throws Exception {
-        try (TwoSites sites = start(atA, atB, level)) {
+    void quarantinesWritesOfRolledBackPrimary(String atA, String atB) throws Exception {
+        try (TwoSites sites = start(atA, atB)) {
             Map<Long, String> expected = sites.a.send("copied", 5);
             sites.awaitMirrored();
             sites.a.stop();
@@ -115,7 +113,7 @@ class SiteRestoreTest {
     @Tag("full")
     @Tag("dr")
     void aMirrorThatHasNotNoticedARestoreIsNotShownAsMirroring() throws Exception {
-        try (TwoSites sites = start("single", "single", 3)) {
+        try (TwoSites sites = start("single", "single")) {
             Backup backup = sites.a.backUp("backup");
             sites.a.send("only at the mirror", 5);
             sites.awaitMirrored();
@@ -169,7 +167,7 @@ class SiteRestoreTest {
     @Tag("full")
     @Tag("dr")
     void aFormerMasterOfTheMirrorReportsNoDivergenceAfterAReseed() throws Exception {
-        try (TwoSites sites = start("single", "sync", 3)) {
+        try (TwoSites sites = start("single", "sync")) {
             Backup backup = sites.a.backUp("backup");
             sites.a.send("undone", 5);
             sites.awaitMirrored();
@@ -197,15 +195,15 @@ class SiteRestoreTest {
 
     @Test
     void aRestoreFromBeforeTwoSwitchoversIsKeptByAReseed() throws Exception {
-        aRestoreFromAnEarlierEpochIsKeptByAReseed(false, 3);
+        aRestoreFromAnEarlierEpochIsKeptByAReseed(false);
     }
 
     @ParameterizedTest
-    @CsvSource({"true,3", "true,2"})
+    @ValueSource(booleans = true)
     @Tag("full")
     @Tag("dr")
-    void aRestoreFromAnEarlierEpochIsKeptByAReseed(boolean hasWitness, int level) throws Exception {
-        try (TwoSites sites = create("single", "single", level)) {
+    void aRestoreFromAnEarlierEpochIsKeptByAReseed(boolean hasWitness) throws Exception {
+        try (TwoSites sites = new TwoSites(directory, "single", "single")) {
             if (hasWitness) {
                 sites.addWitness();
             }
@@ -244,7 +242,7 @@ class SiteRestoreTest {
     @Tag("full")
     @Tag("dr")
     void aBackupFromBeforeTheLinkDoesNotWriteBesideAPromotedMirror() throws Exception {
-        try (TwoSites sites = create("single", "single", 3)) {
+        try (TwoSites sites = new TwoSites(directory, "single", "single")) {
             SiteConfiguration linked = sites.a.configuration;
             sites.a.configure(_ -> SiteConfiguration.NONE);
             sites.a.startBrokers();
@@ -277,7 +275,7 @@ class SiteRestoreTest {
     @Tag("full")
     @Tag("dr")
     void aDivergedMirrorDoesNotTakeOverAutomatically() throws Exception {
-        try (TwoSites sites = create("single", "single", 3)) {
+        try (TwoSites sites = new TwoSites(directory, "single", "single")) {
             sites.addWitness();
             sites.start();
             Backup backup = sites.a.backUp("backup");
@@ -302,7 +300,7 @@ class SiteRestoreTest {
     @Tag("full")
     @Tag("dr")
     void aSiteThatIsRestoredAfterAFailoverBecomesTheMirror() throws Exception {
-        try (TwoSites sites = start("single", "single", 3)) {
+        try (TwoSites sites = start("single", "single")) {
             Map<Long, String> expected = sites.a.send("backed up", 5);
             Backup backup = sites.a.backUp("backup");
             expected.putAll(sites.a.send("mirrored", 5));
@@ -324,7 +322,7 @@ class SiteRestoreTest {
     @Tag("full")
     @Tag("dr")
     void aTailThatExceedsTheQuarantineLimitIsRetainedWithItsStore() throws Exception {
-        try (TwoSites sites = create("single", "single", 3)) {
+        try (TwoSites sites = new TwoSites(directory, "single", "single")) {
             sites.a.quarantineBytesMax = 1_000;
             sites.start();
             sites.a.stopLinks();
@@ -343,7 +341,7 @@ class SiteRestoreTest {
     @Tag("full")
     @Tag("dr")
     void reseedDemotesOneOfTwoPrimariesWithUnrelatedLogs() throws Exception {
-        try (TwoSites sites = start("single", "single", 3)) {
+        try (TwoSites sites = start("single", "single")) {
             Map<Long, String> expected = sites.a.send("kept", 3);
             sites.awaitMirrored();
             sites.b.stop();
@@ -370,7 +368,7 @@ class SiteRestoreTest {
     @Tag("full")
     @Tag("dr")
     void aStoreIsRetainedIfThePrimaryIsRestoredWhileItIsSeeded() throws Exception {
-        try (TwoSites sites = start("single", "single", 3)) {
+        try (TwoSites sites = start("single", "single")) {
             sites.a.send("backed up", 5);
             Backup backup = sites.a.backUp("backup");
             sites.a.send("only in the mirror's old store", 5);
@@ -393,55 +391,12 @@ class SiteRestoreTest {
         }
     }
 
-    @Test
-    @Tag("full")
-    @Tag("dr")
-    void aLinkedLogGetsALineageOnlyOnceBothSitesAreFinalized() throws Exception {
-        try (TwoSites sites = create("single", "single", 2)) {
-            sites.start();
-            sites.a.send("level 2", 1);
-            sites.awaitMirrored();
-            sites.a.stop();
-            sites.a.features = ClusterFeatures.latest();
-            sites.a.start();
-            sites.await("the refusal", () -> sites.b.state().detail().contains("finalize"));
-            sites.a.send("the mirror is at level 2", 1);
-            assertTrue(lineage(sites.a).epochs().isEmpty());
-            sites.await(
-                    "the lag in the preview",
-                    () -> sites.b.link().previewFailover(GROUP, "b").lostMessages() == 1);
-
-            sites.b.stop();
-            sites.b.features = ClusterFeatures.latest();
-            sites.b.start();
-            sites.await(
-                    "an epoch",
-                    () -> {
-                        sites.a.send("level 3", 1);
-                        return !lineage(sites.a).epochs().isEmpty();
-                    });
-            sites.awaitMirrored();
-            sites.b.stop();
-            sites.b.start();
-
-            assertEquals(lineage(sites.a), lineage(sites.b));
-            assertFalse(lineage(sites.b).epochs().isEmpty());
-        }
-    }
-
     private static Lineage lineage(LinkedSite site) {
         return site.replica(site.master()).source().lineage();
     }
 
-    private TwoSites create(String atA, String atB, int level) throws IOException {
+    private TwoSites start(String atA, String atB) throws IOException {
         TwoSites sites = new TwoSites(directory, atA, atB);
-        sites.a.features = ClusterFeatures.fixed(new FeatureLevel(level), null);
-        sites.b.features = sites.a.features;
-        return sites;
-    }
-
-    private TwoSites start(String atA, String atB, int level) throws IOException {
-        TwoSites sites = create(atA, atB, level);
         sites.start();
         return sites;
     }

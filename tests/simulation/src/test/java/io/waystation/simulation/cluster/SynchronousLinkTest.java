@@ -14,8 +14,6 @@ import io.waystation.internal.site.DisasterRecovery;
 import io.waystation.internal.site.SiteEpoch;
 import io.waystation.internal.site.SiteRole;
 import io.waystation.spi.NodeId;
-import io.waystation.spi.cluster.ClusterFeatures;
-import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.store.lmdb.backup.Backup;
 import io.waystation.wire.ResponseCode;
 
@@ -283,23 +281,6 @@ class SynchronousLinkTest {
             assertEquals("catching-up", protection.modeInForce());
             sites.a.link().switchover(LinkedSite.GROUP, "b");
             awaitLossless(sites);
-        }
-    }
-
-    @Test
-    void beforeLevel3TheStatusNamesTheRemedyAndVotesKeepTheirFormat() throws Exception {
-        try (TwoSites sites = new TwoSites(directory, "single", "single")) {
-            sites.a.features = ClusterFeatures.fixed(FeatureLevel.V2, null);
-            sites.b.features = sites.a.features;
-            sites.configure("mode", "sync");
-            sites.addWitness();
-            sites.start();
-            sites.a.send("asynchronous", 1);
-            DisasterRecovery.Protection protection = sites.b.state().protection();
-            assertEquals("async", protection.modeInForce());
-            assertTrue(protection.detail().contains("finalize-upgrade"), protection.detail());
-            sites.await("the witness's vote", () -> Files.exists(witnessVote(sites)));
-            assertTrue(Files.readString(witnessVote(sites)).startsWith("1 "));
         }
     }
 

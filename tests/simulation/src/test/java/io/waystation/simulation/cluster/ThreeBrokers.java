@@ -212,7 +212,6 @@ final class ThreeBrokers implements AutoCloseable {
                 new GroupSetup.Pending(
                         List.of(1_000L),
                         3_600_000,
-                        1 << 20,
                         new GroupSetup.Transactions(6_000, 30_000, 15, 3_600_000)));
     }
 

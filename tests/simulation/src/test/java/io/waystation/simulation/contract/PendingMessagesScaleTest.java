@@ -210,7 +210,6 @@ class PendingMessagesScaleTest {
                             new GroupSetup.Pending(
                                     List.of(1_000L),
                                     Long.MAX_VALUE,
-                                    1 << 20,
                                     new GroupSetup.Transactions(6_000, 30_000, 15, 86_400_000)),
                             () -> DiskUsage.UNLIMITED);
             Events events = new Events(master);
@@ -309,11 +308,6 @@ class PendingMessagesScaleTest {
         @Override
         public void onUnreadable(long position) {
             LOG.error("{} cannot be read", position);
-        }
-
-        @Override
-        public void onTrimHeld(long keptBytes) {
-            LOG.error("Unexpected trim hold");
         }
 
         @Override

@@ -18,9 +18,6 @@ import io.waystation.simulation.env.SimulatedEnvironment;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.Term;
-import io.waystation.spi.cluster.ClusterFeatures;
-import io.waystation.spi.cluster.ClusterId;
-import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.spi.mastership.LogEnd;
 
 import org.junit.jupiter.api.Test;
@@ -70,17 +67,6 @@ final class ElectionReportRetryTest implements NodePorts {
                 .recordCause(new GroupName("g"), Term.of(0, 0, 2), Election.Cause.AUTO_BALANCED);
         loop.runUntil(60 * SECOND_NS);
         assertEquals(Collections.nCopies(10, Election.Cause.AUTO_BALANCED), causes);
-    }
-
-    @Test
-    void votersOfEarlierReleasesReceiveOnlyCausesThatTheyKnow() {
-        environment.setFeatures(ClusterFeatures.fixed(FeatureLevel.V2, new ClusterId("test")));
-        isVoterReachable = true;
-        node.admin()
-                .recordCause(new GroupName("g"), Term.of(0, 0, 2), Election.Cause.AUTO_BALANCED);
-        node.admin().recordCause(new GroupName("g"), Term.of(0, 0, 3), Election.Cause.OPERATOR);
-        loop.runUntil(60 * SECOND_NS);
-        assertEquals(List.of(Election.Cause.BALANCED, Election.Cause.HANDED_OVER), causes);
     }
 
     private void beginToServe() {

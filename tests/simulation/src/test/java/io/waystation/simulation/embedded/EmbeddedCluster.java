@@ -6,7 +6,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 
 import io.waystation.internal.transport.NodeTransport;
 import io.waystation.simulation.cluster.RawClient;
-import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.ResponseCode;
 
@@ -143,7 +142,7 @@ public final class EmbeddedCluster extends EmbeddedNodes {
     public void detectFailuresSlowly() throws Exception {
         for (EmbeddedNode node : nodes) {
             NodeTransport transport = node.service(NodeTransport.class).orElseThrow();
-            await("feature level 4", () -> transport.features().isEnabled(FeatureLevel.V4));
+            await("the join", () -> !transport.features().isJoining());
         }
         JsonNode seen = admin().get("/configuration").path("revision");
         Map<String, String> changes = Map.of("cluster.failureDetectionMs", "5000");

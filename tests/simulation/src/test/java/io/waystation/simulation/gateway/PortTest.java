@@ -179,17 +179,7 @@ final class PortTest {
                 features,
                 Files.readString(features).replaceAll("featureLevel=\\d+", "featureLevel=2"));
         nodes.start(0);
-        nodes.awaitState(0, State.NOT_FINALIZED);
-        int master = nodes.master();
-        NodeApi api = nodes.node(master).api().asAdministrator();
-        String refusal =
-                assertThrows(
-                                NodeApi.Refused.class,
-                                () -> api.post("/groups", Map.of("name", "G", "retryDelays", "1s")))
-                        .getMessage();
-        assertTrue(refusal.contains("finalize-upgrade"), refusal);
 
-        api.post("/cluster/finalize-upgrade", Map.of());
         nodes.awaitState(0, State.DISABLED);
         nodes.node(0).stop();
         nodes.start(0);

@@ -93,7 +93,7 @@ final class JmsBackPressureTest {
 
     @Test
     void aGatewayGetsTheBodyAtOnceBeforeTheFinalization() {
-        node.setFeatureLevel(FeatureLevel.V6);
+        node.setFeatureLevel(FeatureLevel.BASE);
         // The fixture's master reads the level when it starts.
         node.crash();
 

@@ -25,9 +25,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.waystation.spi.cluster.ClusterFeatures;
-import io.waystation.spi.cluster.ClusterId;
-import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.wire.jms.JmsAddress;
 import io.waystation.wire.jms.JmsCommand;
 import io.waystation.wire.jms.JmsFields;
@@ -37,7 +34,6 @@ import org.junit.jupiter.api.Test;
 
 import java.util.List;
 import java.util.Map;
-import java.util.Random;
 
 /** Tests dead-letter queues, expiry queues and the properties of their messages. */
 final class JmsDeadLetterTest {
@@ -219,18 +215,6 @@ final class JmsDeadLetterTest {
         client.send(message(A, "wide").with(PROPERTIES, own));
         fail(A, 1);
         assertEquals(own.keySet(), properties(browse(DLQ)).keySet());
-    }
-
-    @Test
-    void beforeFinalizationADeadLetterKeepsTheReleasedFormat() {
-        JmsNode old = new JmsNode(3);
-        old.environment.setFeatures(
-                ClusterFeatures.fixed(FeatureLevel.V2, ClusterId.generate(new Random(1))));
-        ModelClient user = old.connect();
-        user.configure(A, "deliveriesMax", 1L);
-        user.send(message(A, "a"));
-        user.call(ROLLBACK, fields(DELIVERY_IDS, ids(user.receive(user.open(A), 1))));
-        assertEquals(Map.of(), properties(user.receive(user.open(DLQ), 1)));
     }
 
     private void fail(JmsAddress queue, int times) {

@@ -1,6 +1,5 @@
 package io.waystation.simulation.jms;
 
-import static io.waystation.simulation.jms.Requests.assertFails;
 import static io.waystation.simulation.jms.Requests.fields;
 import static io.waystation.simulation.jms.Requests.message;
 import static io.waystation.simulation.jms.Requests.messages;
@@ -25,10 +24,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.waystation.broker.jms.session.Caller;
 import io.waystation.broker.jms.store.Table;
-import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.wire.jms.JmsAddress;
 import io.waystation.wire.jms.JmsCommand;
-import io.waystation.wire.jms.JmsError;
 import io.waystation.wire.jms.JmsField;
 import io.waystation.wire.jms.JmsFields;
 
@@ -240,13 +237,6 @@ final class JmsDuplicateTest {
         later.send(keyed("orders.a", "again", "early"), keyed("orders.a", "differs", "late"));
         assertEquals(List.of("kept", "again"), later.consume(later.open(queue("orders.a"))));
         assertEquals(List.of("JMS_REPEAT_DIFFERS queue orders.a"), restored.alarms());
-    }
-
-    @Test
-    void theWindowNeedsFeatureLevel5() {
-        node.setLevel(FeatureLevel.V4);
-        assertFails(
-                JmsError.UNSUPPORTED, () -> client.putPolicy(">", Map.of("duplicateWindowMs", 1L)));
     }
 
     /** An XA branch is committed by the next master. */

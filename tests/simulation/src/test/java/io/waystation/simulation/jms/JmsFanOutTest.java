@@ -25,7 +25,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.waystation.broker.jms.session.TailMessages;
 import io.waystation.broker.jms.store.Table;
-import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.wire.jms.JmsAddress;
 import io.waystation.wire.jms.JmsError;
 import io.waystation.wire.jms.JmsFields;
@@ -107,10 +106,9 @@ final class JmsFanOutTest {
     }
 
     @Test
-    void aTransactionBeyondTheLimitOfItsFeatureLevelLeavesNothing() {
+    void aTransactionBeyondTheLimitLeavesNothing() {
         assertFails(JmsError.ROLLED_BACK, () -> client.call(COMMIT, numbered(TOPIC, 0, 1_667)));
-        node.setLevel(FeatureLevel.V3);
-        assertFails(JmsError.ROLLED_BACK, () -> client.call(COMMIT, numbered(TOPIC, 0, 100)));
+
         node.assertEmpty();
     }
 

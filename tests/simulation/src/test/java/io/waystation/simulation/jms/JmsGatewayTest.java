@@ -26,7 +26,6 @@ import static io.waystation.wire.jms.JmsOperation.SET_CLIENT_ID;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.waystation.broker.jms.session.Caller;
-import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.wire.jms.DeadLetterProperties;
 import io.waystation.wire.jms.JmsAddress;
 import io.waystation.wire.jms.JmsCommand;
@@ -231,17 +230,6 @@ final class JmsGatewayTest {
 
     private void claim(String clientId) {
         operator.call(SET_CLIENT_ID, fields(CLIENT_ID, clientId));
-    }
-
-    @Test
-    void gatewaysAreRefusedBelowFeatureLevel6() {
-        JmsNode old = JmsNode.withReliableDisk(1);
-        old.setFeatureLevel(FeatureLevel.V5);
-        assertFails(
-                JmsError.UNSUPPORTED,
-                () ->
-                        new ModelClient(old, "shared", Caller.UNRESTRICTED, 1L)
-                                .call(JmsOperation.HEARTBEAT, new JmsFields()));
     }
 
     private ModelClient holder(long number) {

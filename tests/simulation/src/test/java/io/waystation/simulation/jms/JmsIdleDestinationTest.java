@@ -17,10 +17,7 @@ import static io.waystation.wire.jms.JmsOperation.ROLLBACK;
 import static io.waystation.wire.jms.JmsOperation.SEND;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 
-import io.waystation.broker.jms.store.Table;
-import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.wire.jms.JmsAddress;
 import io.waystation.wire.jms.JmsCommand;
 import io.waystation.wire.jms.JmsFields;
@@ -38,10 +35,7 @@ final class JmsIdleDestinationTest {
 
     @Test
     void deletesOnlyWhatIsIdleEmptyAndAutoCreated() {
-        node.setLevel(FeatureLevel.V3);
-        client.send(message(topic("upgraded"), "a"));
-        assertFalse(node.hasRows(Table.ORIGIN));
-        node.crash();
+
         client.send(
                 message(topic("idle"), "a"),
                 message(topic("exempt"), "a"),
@@ -87,25 +81,6 @@ final class JmsIdleDestinationTest {
         createQueues();
         node.advanceTime(1_000);
         assertEquals(List.of(), node.alarms());
-    }
-
-    @Test
-    @Tag("full")
-    @Tag("simulation")
-    void destinationsOfAnEarlierLevelGoOnlyCloseToTheLimit() {
-        node.setLevel(FeatureLevel.V3);
-        client.configure(queue("configured"), "messagesMax", 5L);
-        publishJobs(0, 30_000);
-        node.crash();
-        node.setLevel(FeatureLevel.V3);
-        client.call(SEND, jobs(30_000, 40_000).with(TRANSACTION, 1L));
-        node.advanceTime(1_000);
-        assertEquals(List.of("LIMIT_NEAR JMS destinations"), node.alarms());
-
-        client.call(SEND, jobs(40_000, 49_999).with(TRANSACTION, 1L));
-        createQueues();
-        assertEquals("configured", client.destinations().getFirst());
-        node.await(() -> node.alarms().isEmpty());
     }
 
     private void createQueues() {

@@ -41,7 +41,6 @@ import io.waystation.spi.NodeId;
 import io.waystation.spi.Term;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.cluster.ClusterFeatures;
-import io.waystation.spi.cluster.ClusterId;
 import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.spi.env.SerialExecutor;
 import io.waystation.spi.log.BatchRecord;
@@ -57,7 +56,6 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Collection;
 import java.util.List;
-import java.util.Random;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -292,11 +290,6 @@ final class JmsNode
                 .toList();
     }
 
-    /** Sets the cluster's feature level until the next crash. */
-    void setLevel(FeatureLevel level) {
-        environment.setFeatures(ClusterFeatures.fixed(level, ClusterId.generate(new Random(1))));
-    }
-
     boolean hasRows(Table table) {
         List<byte[]> keys = new ArrayList<>();
         store.state().scan(table.key(), table.key(), (key, value) -> !keys.add(key));
@@ -321,7 +314,6 @@ final class JmsNode
                         new GroupSetup.Pending(
                                 List.of(1L),
                                 3_600_000,
-                                1 << 20,
                                 new GroupSetup.Transactions(50, 100, 3, 60_000)),
                         () -> disk);
         engine =
@@ -378,9 +370,6 @@ final class JmsNode
     public void onUnreadable(long position) {
         throw new AssertionError("unreadable entry at " + position);
     }
-
-    @Override
-    public void onTrimHeld(long keptBytes) {}
 
     @Override
     public void onFailure(WaystationException cause) {

@@ -14,14 +14,9 @@ import static io.waystation.wire.jms.JmsOperation.COMMIT;
 import static io.waystation.wire.jms.JmsOperation.SEND;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.waystation.broker.jms.store.Table;
-import io.waystation.spi.cluster.ClusterFeatures;
-import io.waystation.spi.cluster.ClusterId;
-import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.wire.WireException;
 import io.waystation.wire.jms.JmsAddress;
 import io.waystation.wire.jms.JmsCommand;
@@ -34,7 +29,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 import java.util.List;
 import java.util.Map;
-import java.util.Random;
 
 /** Tests the management of policies, their precedence, and the broker's side of blocked sends. */
 final class JmsPolicyTest {
@@ -126,14 +120,6 @@ final class JmsPolicyTest {
                         .getMessage();
         assertTrue(error.startsWith("Policy '" + pattern + "'") && error.contains(cause), error);
         assertEquals(List.of(Map.of("pattern", "A", "messagesMax", 5L)), policies());
-    }
-
-    @Test
-    void aPolicyRequiresAFinalizedUpgrade() {
-        node.environment.setFeatures(
-                ClusterFeatures.fixed(FeatureLevel.V2, ClusterId.generate(new Random(1))));
-        assertFails(JmsError.UNSUPPORTED, () -> client.putPolicy(">", Map.of("messagesMax", 1L)));
-        assertFalse(node.hasRows(Table.POLICY));
     }
 
     @Test

@@ -6,37 +6,29 @@ import static io.waystation.simulation.jms.Requests.fields;
 import static io.waystation.simulation.jms.Requests.ids;
 import static io.waystation.simulation.jms.Requests.message;
 import static io.waystation.simulation.jms.Requests.messages;
-import static io.waystation.wire.jms.JmsField.BODY;
-import static io.waystation.wire.jms.JmsField.BODY_LENGTH;
 import static io.waystation.wire.jms.JmsField.CONSUMER;
 import static io.waystation.wire.jms.JmsField.COUNT;
 import static io.waystation.wire.jms.JmsField.CURSOR;
 import static io.waystation.wire.jms.JmsField.DELIVERY_COUNT;
-import static io.waystation.wire.jms.JmsField.DELIVERY_ID;
 import static io.waystation.wire.jms.JmsField.DELIVERY_IDS;
 import static io.waystation.wire.jms.JmsField.DELIVERY_TIME;
 import static io.waystation.wire.jms.JmsField.DESTINATION;
 import static io.waystation.wire.jms.JmsField.EXPIRATION;
-import static io.waystation.wire.jms.JmsField.INDEX;
 import static io.waystation.wire.jms.JmsField.ITEMS;
 import static io.waystation.wire.jms.JmsField.LAST_DELIVERY;
 import static io.waystation.wire.jms.JmsField.PRIORITY;
 import static io.waystation.wire.jms.JmsField.PROPERTIES;
 import static io.waystation.wire.jms.JmsField.SELECTOR;
 import static io.waystation.wire.jms.JmsField.TRANSACTION;
-import static io.waystation.wire.jms.JmsField.UPLOAD;
 import static io.waystation.wire.jms.JmsOperation.ACKNOWLEDGE;
 import static io.waystation.wire.jms.JmsOperation.BROWSE;
 import static io.waystation.wire.jms.JmsOperation.CLOSE_CONSUMER;
 import static io.waystation.wire.jms.JmsOperation.COMMIT;
 import static io.waystation.wire.jms.JmsOperation.CREATE_DESTINATION;
-import static io.waystation.wire.jms.JmsOperation.READ_CHUNK;
 import static io.waystation.wire.jms.JmsOperation.RECALL;
 import static io.waystation.wire.jms.JmsOperation.ROLLBACK;
 import static io.waystation.wire.jms.JmsOperation.SEND;
-import static io.waystation.wire.jms.JmsOperation.WRITE_CHUNK;
 
-import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
@@ -44,8 +36,6 @@ import io.waystation.broker.jms.store.Table;
 import io.waystation.internal.store.GroupStore;
 import io.waystation.internal.store.MessageFinder;
 import io.waystation.spi.WaystationException;
-import io.waystation.spi.cluster.ClusterFeatures;
-import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.wire.jms.JmsAddress;
 import io.waystation.wire.jms.JmsCommand;
 import io.waystation.wire.jms.JmsError;
@@ -232,58 +222,6 @@ final class JmsQueueTest {
         assertFalse(node.hasRows(Table.RELOCATED));
         assertEquals(List.of("old"), client.consume(client.open(QUEUE)));
         node.assertEmpty();
-    }
-
-    @Test
-    void aChunkedMessageThatWasRelocatedBelowLevel4SurvivesReclaiming() {
-        node.setFeatureLevel(FeatureLevel.V3);
-        byte[] chunk = new byte[64 << 10];
-        node.random.nextBytes(chunk);
-        client.call(WRITE_CHUNK, fields(UPLOAD, 1L).with(BODY, chunk));
-        client.send(fields(DESTINATION, QUEUE).with(UPLOAD, 1L).with(BODY_LENGTH, chunk.length));
-        long other = client.open(DLQ);
-        for (int round = 0; round < 2; round++) {
-            client.send(message(DLQ, "x".repeat(1 << 20)));
-            client.consume(other);
-            long end = node.store.status().appliedPosition();
-            node.await(() -> {
-                node.trim();
-                return node.store.status().trimmedPosition() >= end;
-            });
-            node.crash();
-        }
-        node.setFeatureLevel(FeatureLevel.V4);
-        node.reclaim();
-        long[] held = ids(client.receive(client.open(QUEUE), 1));
-        assertArrayEquals(
-                chunk,
-                client.call(READ_CHUNK, fields(DELIVERY_ID, held[0]).with(INDEX, 0)).get(BODY));
-        client.call(ACKNOWLEDGE, fields(DELIVERY_IDS, held));
-        node.assertEmpty();
-    }
-
-    @Test
-    void storesNothingBeforeTheUpgradeIsFinalized() {
-        node.environment.setFeatures(ClusterFeatures.fixed(FeatureLevel.V1, null));
-        assertFails(JmsError.UNSUPPORTED, () -> client.send(message(QUEUE, "a")));
-        node.advanceTime(1_000);
-        assertFalse(node.hasRows(Table.FORMAT));
-    }
-
-    @Test
-    void relocatesASmallDenseBacklogOnAFullDisk() {
-        node.setFeatureLevel(FeatureLevel.V3);
-        client.send(message(QUEUE, "x".repeat(100_000)));
-        long wanted = node.store.status().appliedPosition();
-        client.send(message(DLQ, "x".repeat(1 << 20)));
-        client.consume(client.open(DLQ));
-        node.disk = JmsNode.ALMOST_FULL;
-        for (int i = 0; i < 4; i++) {
-            node.advanceTime(2_000);
-            node.trim(wanted);
-        }
-        assertEquals(wanted, node.store.status().trimmedPosition());
-        assertEquals(1, client.consume(client.open(QUEUE)).size());
     }
 
     @Test

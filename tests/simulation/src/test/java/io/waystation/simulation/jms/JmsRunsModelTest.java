@@ -25,6 +25,7 @@ import static io.waystation.wire.jms.JmsField.SELECTOR;
 import static io.waystation.wire.jms.JmsField.XID;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.waystation.broker.group.format.Pins;
 import io.waystation.broker.group.jms.JmsLog;
@@ -36,15 +37,13 @@ import io.waystation.simulation.Seeds;
 import io.waystation.simulation.jms.QueueModel.Copy;
 import io.waystation.simulation.jms.QueueModel.Filter;
 import io.waystation.simulation.jms.QueueModel.Sent;
-import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.wire.jms.JmsAddress;
 import io.waystation.wire.jms.JmsCommand;
 import io.waystation.wire.jms.JmsFields;
 import io.waystation.wire.jms.JmsOperation;
 
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.api.Test;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -77,23 +76,16 @@ final class JmsRunsModelTest {
 
     private static final long STEP_MS_MAX = 2_000;
 
-    enum Form {
-        SINGLE_ROWS,
-        RUNS,
-        BOTH
-    }
-
-    @ParameterizedTest
-    @EnumSource
-    void theBrokerAgreesWithTheModel(Form form) {
+    @Test
+    void theBrokerAgreesWithTheModel() {
         int seeds =
                 Integer.getInteger("jms.seeds", Boolean.getBoolean("waystation.full") ? 200 : 8);
-        List<Boolean> hadRuns = Seeds.run(seeds, seed -> new Run(seed, form).run());
-        assertEquals(form != Form.SINGLE_ROWS, hadRuns.contains(true));
+        List<Boolean> hadRuns = Seeds.run(seeds, seed -> new Run(seed).run());
+        assertTrue(hadRuns.contains(true));
     }
 
     private static final class Run {
-        final Form form;
+
         final SplittableRandom random;
         final JmsNode node;
         final ModelClient operator;
@@ -108,11 +100,10 @@ final class JmsRunsModelTest {
 
         record Branch(JmsFields request, QueueModel source, List<Copy> copies) {}
 
-        Run(long seed, Form form) {
-            this.form = form;
+        Run(long seed) {
+
             random = new SplittableRandom(seed);
             node = JmsNode.withReliableDisk(seed);
-            node.setFeatureLevel(form == Form.RUNS ? FeatureLevel.V6 : FeatureLevel.V5);
             operator = node.connect();
             operator.putPolicy(
                     ">", Map.of("backoffInitialMs", 0L, "deliveriesMax", 0L, "expiryQueue", ""));
@@ -125,9 +116,6 @@ final class JmsRunsModelTest {
 
         boolean run() {
             for (int step = 0; step < STEPS; step++) {
-                if (form == Form.BOTH && step == STEPS / 3) {
-                    node.setFeatureLevel(FeatureLevel.V6);
-                }
                 beginStep();
                 step();
                 hadRuns |= node.hasRows(Table.RUN);

@@ -18,7 +18,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.waystation.broker.jms.store.Table;
 import io.waystation.spi.GroupName;
-import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.store.lmdb.LmdbGroupStoreProvider;
 import io.waystation.store.lmdb.env.Directories;
 import io.waystation.wire.jms.JmsAddress;
@@ -145,20 +144,5 @@ final class JmsRunsTest {
         assertEquals(2L, client.attribute(QUEUE, "depth"));
         node.advanceTime(60_000);
         assertEquals(1L, client.attribute(QUEUE, "depth"));
-    }
-
-    @Test
-    void aRunIsFoundBeforeItIsWrittenEvenBehindASingleRow() {
-        JmsNode upgraded = JmsNode.withReliableDisk(1);
-        upgraded.setFeatureLevel(FeatureLevel.V5);
-        ModelClient worker = upgraded.connect();
-        long consumer = worker.open(QUEUE);
-        worker.send(message(QUEUE, "single"));
-        upgraded.setFeatureLevel(FeatureLevel.V6);
-        upgraded.advanceTime(2_000);
-        // One log entry stores the second message, and delivers both.
-        var _ = worker.start(JmsOperation.SEND, Requests.messages(message(QUEUE, "packed")));
-        assertEquals(List.of("single", "packed"), worker.consume(consumer));
-        upgraded.assertEmpty();
     }
 }

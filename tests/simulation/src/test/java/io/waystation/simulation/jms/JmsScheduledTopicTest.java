@@ -79,7 +79,7 @@ final class JmsScheduledTopicTest {
 
     @Test
     void level6ChoosesTheSubscriptionsAtOnce() {
-        node.setFeatureLevel(FeatureLevel.V6);
+        node.setFeatureLevel(FeatureLevel.BASE);
         node.crash();
         client.send(scheduled("a"));
         assertEquals(0L, client.attribute(TOPIC, "depth"));

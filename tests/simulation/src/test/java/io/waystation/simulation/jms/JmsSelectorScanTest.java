@@ -8,11 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.waystation.broker.group.health.DiskUsage;
 import io.waystation.broker.jms.store.Table;
-import io.waystation.spi.cluster.ClusterFeatures;
-import io.waystation.spi.cluster.ClusterId;
-import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.wire.jms.JmsAddress;
 import io.waystation.wire.jms.JmsCommand;
 import io.waystation.wire.jms.JmsFields;
@@ -23,9 +19,7 @@ import org.junit.jupiter.api.Test;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 
 /** Tests the index of message and correlation ids, and the scans for other selectors. */
@@ -72,81 +66,6 @@ final class JmsSelectorScanTest {
         assertEquals(
                 IntStream.range(0, 3_000).mapToObj(String::valueOf).toList(),
                 consume("JMSCorrelationID IN ('a', 'b')"));
-        node.assertEmpty();
-    }
-
-    @Test
-    void findsMessagesStoredBeforeFinalizationAndThenIndexesThem() {
-        node.environment.setFeatures(ClusterFeatures.fixed(FeatureLevel.V2, null));
-        send(0, DEPTH);
-        long[] held = ids(client.receive(client.open(QUEUE), 1));
-        client.send(reply(DEPTH).with(DELIVERY_TIME, node.clock.wallMs() + 10_000));
-        client.call(SEND, messages(reply(DEPTH + 1)).with(TRANSACTION, 1L));
-        assertEquals(List.of("4999"), consume("JMSCorrelationID = 'c4999'"));
-        assertFalse(node.hasRows(Table.INDEX) || node.hasRows(Table.INDEX_PROGRESS));
-
-        // The restarted node is at the latest level. The second crash interrupts the indexing.
-        node.crash();
-        node.await(() -> node.hasRows(Table.INDEX));
-        node.crash();
-        long all = client.open(QUEUE);
-        assertEquals(List.of("1"), bodies(client.receive(all, 1)));
-        client.call(RECALL, fields(CONSUMER, all));
-        assertEquals(List.of("4998"), consume("JMSCorrelationID = 'c4998'"));
-        node.advanceTime(11_000);
-        client.call(ROLLBACK, fields(DELIVERY_IDS, held));
-        client.call(COMMIT, fields(TRANSACTION, 1L).with(COUNT, 1));
-        reads.crashAndCountReads();
-
-        assertEquals(
-                List.of("0", "4997", "5000", "5001"),
-                consume("JMSCorrelationID IN ('c0', 'c4997', 'c5000', 'c5001')"));
-        assertTrue(reads.payloadReads < 30, reads.payloadReads + " payloads read");
-        assertTrue(reads.rowsScanned < 100, reads.rowsScanned + " rows scanned");
-        assertEquals(DEPTH - 4, client.consume(all).size());
-        node.assertEmpty();
-    }
-
-    @Test
-    void aWindowLoadedBeforeTheIndexingLeavesNoIndexRows() {
-        AtomicReference<FeatureLevel> level = new AtomicReference<>(FeatureLevel.V2);
-        node.environment.setFeatures(
-                new ClusterFeatures() {
-                    @Override
-                    public FeatureLevel level() {
-                        return level.get();
-                    }
-
-                    @Override
-                    public Optional<ClusterId> clusterId() {
-                        return Optional.empty();
-                    }
-                });
-        send(0, 100);
-        long all = client.open(QUEUE);
-        node.disk = JmsNode.ALMOST_FULL;
-        node.advanceTime(2_000);
-        level.set(FeatureLevel.V3);
-        node.advanceTime(2_000);
-        client.call(ACKNOWLEDGE, fields(DELIVERY_IDS, ids(client.receive(all, 1))));
-        assertFalse(node.hasRows(Table.INDEX), "indexing waits for disk space");
-
-        node.disk = DiskUsage.UNLIMITED;
-        node.await(() -> node.hasRows(Table.INDEX));
-        assertEquals(99, client.consume(all).size());
-        node.assertEmpty();
-    }
-
-    @Test
-    void aMasterThatHasNotLearnedTheLevelMaintainsTheIndex() {
-        send(0, 2);
-        node.crash();
-        node.environment.setFeatures(ClusterFeatures.fixed(FeatureLevel.V2, null));
-        send(2, 4);
-        assertEquals(List.of("0"), consume("n = 0"));
-        node.crash();
-
-        assertEquals(List.of("1", "2", "3"), consume("JMSCorrelationID IN ('c1', 'c2', 'c3')"));
         node.assertEmpty();
     }
 

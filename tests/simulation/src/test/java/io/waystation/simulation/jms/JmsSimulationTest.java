@@ -43,8 +43,6 @@ import io.waystation.wire.jms.JmsProtocol;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -72,30 +70,28 @@ final class JmsSimulationTest {
     private static final List<String> SELECTORS =
             List.of("", "JMSCorrelationID IN ('c0', 'c1')", "JMSPriority > 1");
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void everyMessageArrivesExactlyOnce(boolean hasRuns) {
+    @Test
+    void everyMessageArrivesExactlyOnce() {
         List<Run> runs =
                 Seeds.run(
                         Integer.getInteger(
                                 "jms.seeds", Boolean.getBoolean("waystation.full") ? 200 : 15),
-                        seed -> new Run(seed, hasRuns).withFailingConsumer(seed).run());
-        assertEquals(hasRuns, runs.stream().anyMatch(run -> run.hadRuns));
+                        seed -> new Run(seed).withFailingConsumer(seed).run());
+        assertTrue(runs.stream().anyMatch(run -> run.hadRuns));
         assertTrue(runs.stream().anyMatch(run -> run.crashes > 0 && run.commits > 0));
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void everyMessageArrivesExactlyOnceOverASynchronousLink(boolean hasRuns) {
+    @Test
+    void everyMessageArrivesExactlyOnceOverASynchronousLink() {
         List<Run> runs =
                 Seeds.run(
                         Boolean.getBoolean("waystation.full") ? 100 : 3,
                         seed ->
-                                new Run(seed, hasRuns)
+                                new Run(seed)
                                         .withUnreliableMirror()
                                         .withFailingConsumer(seed)
                                         .run());
-        assertEquals(hasRuns, runs.stream().anyMatch(run -> run.hadRuns));
+        assertTrue(runs.stream().anyMatch(run -> run.hadRuns));
         assertTrue(runs.stream().anyMatch(run -> run.crashes > 0 && run.commits > 0));
     }
 
@@ -117,7 +113,7 @@ final class JmsSimulationTest {
                         AssertionError.class,
                         () -> {
                             for (long seed = 1; seed <= 10; seed++) {
-                                Run run = new Run(seed, true);
+                                Run run = new Run(seed);
                                 bug.accept(run);
                                 try {
                                     run.run();
@@ -159,9 +155,9 @@ final class JmsSimulationTest {
         long lastTransaction;
         boolean hadRuns;
 
-        Run(long seed, boolean hasRuns) {
+        Run(long seed) {
             node = new JmsNode(seed);
-            node.setFeatureLevel(hasRuns ? FeatureLevel.V6 : FeatureLevel.V5);
+            node.setFeatureLevel(FeatureLevel.BASE);
         }
 
         /** Adds the consumer to every fourth run, because it makes a run much longer. */

@@ -25,7 +25,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.waystation.broker.jms.store.Table;
 import io.waystation.simulation.embedded.CapturedLogs;
 import io.waystation.spi.alarm.ReplicaAlarm;
-import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.wire.jms.JmsAddress;
 import io.waystation.wire.jms.JmsCommand;
 import io.waystation.wire.jms.JmsError;
@@ -103,20 +102,6 @@ final class JmsSlowSubscriberTest {
         node.crash();
         node.advanceTime(500_000);
         assertEquals(List.of(1L), droppedInAlarms());
-    }
-
-    /** An older replica cannot apply the record. */
-    @Test
-    void belowFeatureLevel5AnAlarmIsRaisedButNotStored() {
-        node.setFeatureLevel(FeatureLevel.V4);
-        limit(1, "slowDurableSubscriber", "dropOldest");
-        client.subscribe(TOPIC, "s");
-        numbers(0, 2).forEach(body -> client.send(message(TOPIC, body)));
-        node.advanceTime(1_000);
-        assertEquals(List.of(1L), droppedInAlarms());
-        node.crash();
-        node.advanceTime(1_000);
-        assertEquals(List.of(), droppedInAlarms());
     }
 
     private List<Long> droppedInAlarms() {
@@ -254,11 +239,10 @@ final class JmsSlowSubscriberTest {
     }
 
     @Test
-    void theSettingsNeedAKnownValueAndFeatureLevel4() {
+    void theSettingsNeedAKnownValue() {
         assertFails(
                 JmsError.INVALID_REQUEST, () -> limit(1, "slowDurableSubscriber", "disconnect"));
-        node.setLevel(FeatureLevel.V3);
-        assertFails(JmsError.UNSUPPORTED, () -> limit(1, "slowSubscriber", "refuse"));
+
         assertFalse(node.hasRows(Table.POLICY));
     }
 

@@ -24,9 +24,6 @@ import io.waystation.broker.group.command.Reply;
 import io.waystation.broker.jms.store.Table;
 import io.waystation.internal.status.Holding;
 import io.waystation.internal.status.StorageStatus;
-import io.waystation.spi.cluster.ClusterFeatures;
-import io.waystation.spi.cluster.ClusterId;
-import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.wire.jms.JmsAddress;
 import io.waystation.wire.jms.JmsCommand;
 import io.waystation.wire.jms.JmsError;
@@ -220,15 +217,6 @@ final class JmsUndeleteTest {
         client.send(message(QUEUE, "a"));
         delete(QUEUE);
         node.expireDeletions();
-        assertNothingLeft();
-    }
-
-    @Test
-    void aDeletionIsFinalBelowLevel4() {
-        node.environment.setFeatures(
-                ClusterFeatures.fixed(FeatureLevel.V3, ClusterId.generate(node.random)));
-        client.send(message(QUEUE, "a"));
-        delete(QUEUE);
         assertNothingLeft();
     }
 

@@ -18,7 +18,6 @@ import static io.waystation.wire.jms.JmsField.LAST_DELIVERY;
 import static io.waystation.wire.jms.JmsField.NAME;
 import static io.waystation.wire.jms.JmsField.SELECTOR;
 import static io.waystation.wire.jms.JmsField.SHARED;
-import static io.waystation.wire.jms.JmsField.VENDOR_SYNTAX;
 import static io.waystation.wire.jms.JmsOperation.ACKNOWLEDGE;
 import static io.waystation.wire.jms.JmsOperation.CLOSE_CONSUMER;
 import static io.waystation.wire.jms.JmsOperation.RECALL;
@@ -29,14 +28,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.waystation.broker.jms.session.Caller;
 import io.waystation.broker.jms.store.Table;
-import io.waystation.spi.cluster.ClusterFeatures;
-import io.waystation.spi.cluster.ClusterId;
-import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.wire.jms.JmsAddress;
 import io.waystation.wire.jms.JmsCommand;
 import io.waystation.wire.jms.JmsError;
 import io.waystation.wire.jms.JmsFields;
-import io.waystation.wire.jms.JmsOperation;
 import io.waystation.wire.jms.JmsProtocol;
 
 import org.junit.jupiter.api.Test;
@@ -179,21 +174,6 @@ final class JmsWildcardTest {
         publish("VirtualTopic.X");
         assertFails(JmsError.FULL, () -> publish("VirtualTopic.X"));
         assertEquals(1, client.consume(plain).size());
-    }
-
-    @Test
-    void anUnfinalizedClusterRefusesTheSyntax() {
-        JmsNode old = new JmsNode(2);
-        old.environment.setFeatures(ClusterFeatures.fixed(FeatureLevel.V2, new ClusterId("c")));
-        ModelClient early = old.connect();
-        assertFails(JmsError.UNSUPPORTED, () -> early.open(vendor(topic("T.*"))));
-        assertFails(
-                JmsError.UNSUPPORTED,
-                () -> early.open(fields(DESTINATION, queue("Q")).with(EXCLUSIVE, true)));
-        assertFails(
-                JmsError.UNSUPPORTED,
-                () -> early.call(JmsOperation.CONNECT, fields(VENDOR_SYNTAX, true)));
-        assertFalse(old.hasRows(Table.DESTINATION));
     }
 
     /**

@@ -41,18 +41,18 @@ final class ClientRulesTest {
 
     @TempDir Path directory;
 
-    private OneBroker broker(boolean createsGroups, FeatureLevel level) {
+    private OneBroker broker(boolean createsGroups) {
         return new OneBroker(
                 directory,
                 new NodeThreads(),
                 new GroupSetup.Topics(true, 1, createsGroups, MAX),
-                ClusterFeatures.fixed(level, ClusterId.generate(new Random(1))));
+                ClusterFeatures.fixed(FeatureLevel.LATEST, ClusterId.generate(new Random(1))));
     }
 
     @Test
     void theLargestMessageIsPulledPoppedFoundRetriedAndDeadLettered() {
         String largest = "L".repeat(MAX);
-        try (OneBroker broker = broker(true, FeatureLevel.LATEST)) {
+        try (OneBroker broker = broker(true)) {
             broker.expect(ResponseCode.MESSAGE_ILLEGAL, send("T", largest + "x", ""));
             // This message almost fills a response, so adding the next message produces the largest
             // possible frame.
@@ -84,21 +84,8 @@ final class ClientRulesTest {
     }
 
     @Test
-    void largeMessagesRequireAFinalizedUpgrade() {
-        try (OneBroker broker = broker(true, FeatureLevel.V1)) {
-            broker.ok(send("T", "x".repeat(DEFAULT), ""));
-            String remark =
-                    broker.expect(
-                                    ResponseCode.MESSAGE_ILLEGAL,
-                                    send("T", "x".repeat(DEFAULT + 1), ""))
-                            .remark();
-            assertTrue(remark.contains("finalize-upgrade"), remark);
-        }
-    }
-
-    @Test
     void withoutAutomaticCreationOnlyExistingGroupsAndToolsConsume() {
-        try (OneBroker broker = broker(false, FeatureLevel.LATEST)) {
+        try (OneBroker broker = broker(false)) {
             broker.ok(heartbeat("client", "g", "T", "TAG", "*"));
             // This send is committed after any entry that the heartbeat wrote, so it acts as a
             // barrier.

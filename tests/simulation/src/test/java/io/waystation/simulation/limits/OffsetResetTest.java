@@ -11,9 +11,6 @@ import static io.waystation.simulation.limits.Requests.with;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.waystation.spi.cluster.ClusterFeatures;
-import io.waystation.spi.cluster.ClusterId;
-import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.wire.Language;
 import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.RequestCode;
@@ -163,18 +160,6 @@ final class OffsetResetTest {
         broker.ok(pull("g", "T", 0, 0));
         restart();
 
-        assertEquals(List.of("b"), bodies(broker.ok(pull("g", "T", 0, 1))));
-    }
-
-    @Test
-    void aPendingResetIsNotStoredAtFeatureLevelOne() {
-        broker.features = ClusterFeatures.fixed(FeatureLevel.V1, new ClusterId("c"));
-        restart();
-        broker.ok(member("CONSUME_ACTIVELY", "CLUSTERING"));
-        broker.ok(reset("g", "T", 0));
-        restart();
-
-        assertEquals(0, committed());
         assertEquals(List.of("b"), bodies(broker.ok(pull("g", "T", 0, 1))));
     }
 

@@ -151,10 +151,7 @@ public final class OneBroker implements AutoCloseable {
                 rules,
                 GroupSetup.Retention.FOREVER,
                 new GroupSetup.Pending(
-                        List.of(30L),
-                        3_600_000,
-                        1 << 20,
-                        new GroupSetup.Transactions(200, 100, 1, 1_000)));
+                        List.of(30L), 3_600_000, new GroupSetup.Transactions(200, 100, 1, 1_000)));
     }
 
     /**

@@ -19,8 +19,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.netty.buffer.Unpooled;
 import io.waystation.spi.cluster.ClusterFeatures;
-import io.waystation.spi.cluster.ClusterId;
-import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.RequestCode;
 import io.waystation.wire.ResponseCode;
@@ -117,18 +115,12 @@ final class PopSemanticsTest {
     }
 
     @Test
-    void retriesAndReceiptsOfFeatureLevel1StayValid() {
-        restart(ClusterFeatures.fixed(FeatureLevel.V1, new ClusterId("test")));
+    void readsTheRetryTopicOfTheFirstRelease() {
         broker.ok(send("T", "a", ""));
-        broker.ok(send("T", "b", ""));
-        broker.ok(pop("g", "T", 1));
-        broker.message("%RETRY%g_T", 1);
-        StoredMessage open =
-                messages(broker.ok(with(pop("g", "T", HOUR_MS), "maxMsgNums", 1))).getFirst();
-
-        restart(ClusterFeatures.latest());
-        broker.ok(acknowledge("%RETRY%g_T", open.property("POP_CK")));
-        assertEquals(List.of("b"), bodies(broker.ok(pop("g", "T", HOUR_MS))));
+        assertEquals(List.of("a"), bodies(broker.ok(pop("g", "T", HOUR_MS))));
+        broker.ok(send("%RETRY%g_T", "b", "1ST_POP_TIME\u00011\u0002"));
+        StoredMessage retry = messages(broker.ok(pop("g", "T", HOUR_MS))).getFirst();
+        broker.ok(acknowledge("%RETRY%g_T", retry.property("POP_CK")));
     }
 
     @Test

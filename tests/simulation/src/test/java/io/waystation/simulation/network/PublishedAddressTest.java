@@ -21,7 +21,6 @@ import io.waystation.simulation.site.SiteNodes;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.Term;
-import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.system.server.HaProxy;
 import io.waystation.wire.ResponseCode;
 import io.waystation.wire.net.CallException;
@@ -215,7 +214,7 @@ final class PublishedAddressTest {
 
     private static void awaitLevel(EmbeddedNodes nodes, String node) throws Exception {
         NodeTransport transport = nodes.node(node).service(NodeTransport.class).orElseThrow();
-        nodes.await("the feature level", () -> transport.features().isEnabled(FeatureLevel.V5));
+        nodes.await("the feature level", () -> !transport.features().isJoining());
     }
 
     private static void awaitPublished(EmbeddedNodes nodes, String node, String address)

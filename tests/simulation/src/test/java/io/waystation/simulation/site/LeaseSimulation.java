@@ -12,7 +12,6 @@ import io.waystation.internal.site.SiteEpoch;
 import io.waystation.internal.site.SiteRole;
 import io.waystation.internal.site.SiteStatus;
 import io.waystation.simulation.env.EventLoop;
-import io.waystation.spi.text.Text;
 
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -384,7 +383,6 @@ final class LeaseSimulation {
                     policy,
                     new ModeController.Peers(
                             latest,
-                            Text.EMPTY,
                             bug == Bug.WAIVER_NOT_AWAITED
                                     || holder.isWaived(EPOCH, synchronousFrom),
                             waived));

@@ -1,7 +1,8 @@
 package io.waystation.simulation.site;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.waystation.drill.cluster.FreePorts;
 import io.waystation.drill.cluster.SharedLinkKey;
@@ -17,6 +18,8 @@ import io.waystation.drlink.protocol.ModeReport;
 import io.waystation.drlink.protocol.NodeReport;
 import io.waystation.drlink.protocol.RemoteNode;
 import io.waystation.internal.site.SiteEpoch;
+import io.waystation.spi.WaystationException;
+import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.spi.text.Text;
 
 import org.junit.jupiter.api.Test;
@@ -32,7 +35,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
-/** Pins the fields that feature level 3 appends to ballots and to the nodes' reports. */
+/** Pins the optional fields of ballots and of the nodes' reports. */
 class VoteFormatTest {
     private static final SiteEpoch EPOCH = new SiteEpoch(7, 1, "a", 0, 0, -1);
 
@@ -64,14 +67,13 @@ class VoteFormatTest {
     }
 
     @Test
-    void aReportOfThePreviousReleaseIsAsynchronous() throws Exception {
+    void aWitnessWithoutTheSynchronousModeIsRefused() throws Exception {
         withNode(
-                (in, out) -> putReleasedReport(out),
+                (in, out) -> out.text("witness").text("w1").text("zone").flag(false).number(0),
                 node -> {
-                    NodeReport report = node.report();
-                    assertFalse(report.knowsSync());
-                    assertEquals(ModeReport.NONE, report.groups().getFirst().mode());
-                    assertEquals(-1, report.groups().getFirst().status().synchronousFrom());
+                    String refusal =
+                            assertThrows(WaystationException.class, node::report).getMessage();
+                    assertTrue(refusal.contains(FeatureLevel.WAYS_FORWARD), refusal);
                 });
     }
 

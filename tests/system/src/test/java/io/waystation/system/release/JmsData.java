@@ -9,7 +9,6 @@ import io.waystation.client.Message;
 import io.waystation.client.Producer;
 import io.waystation.client.ProducerOptions;
 import io.waystation.client.Waystation;
-import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.system.server.Locations;
 
 import java.io.File;
@@ -32,7 +31,7 @@ record JmsData(Deployment nodes, Release provider, String name) {
 
     void write(ConsoleApi api) throws Exception {
         nodes.awaitWritable();
-        if (api.get("/cluster").path("featureLevel").asInt() >= FeatureLevel.V3.number()) {
+        if (api.get("/cluster").path("featureLevel").asInt() >= 3) {
             // Only an installation that was upgraded to this level lets operators link by default.
             api.post("/settings", Map.of("JMS_LINK_ROLE", "operator"));
         }

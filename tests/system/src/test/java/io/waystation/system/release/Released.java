@@ -1,6 +1,5 @@
 package io.waystation.system.release;
 
-import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.system.server.Locations;
 
 import java.io.IOException;
@@ -49,22 +48,22 @@ enum Released {
      * other features.
      */
     boolean hasLevelTwo() {
-        return level >= FeatureLevel.V2.number();
+        return level >= 2;
     }
 
     /** Returns whether the release supports feature level 3, and thus {@link LevelThreeData}. */
     boolean hasLevelThree() {
-        return level >= FeatureLevel.V3.number();
+        return level >= 3;
     }
 
     /** Returns whether the release supports feature level 4, and thus {@link LevelFourData}. */
     boolean hasLevelFour() {
-        return level >= FeatureLevel.V4.number();
+        return level >= 4;
     }
 
     /** Returns whether the release supports feature level 5, and thus {@link LevelFiveData}. */
     boolean hasLevelFive() {
-        return level >= FeatureLevel.V5.number();
+        return level >= 5;
     }
 
     /**
@@ -72,7 +71,7 @@ enum Released {
      * ProtocolData} and {@link PriorityData}.
      */
     boolean hasLevelSix() {
-        return level >= FeatureLevel.V6.number();
+        return level >= 6;
     }
 
     /** Returns the directory of the fixtures and baselines that the release wrote. */

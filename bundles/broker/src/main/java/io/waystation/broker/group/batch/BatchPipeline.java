@@ -252,11 +252,6 @@ public final class BatchPipeline {
         return replica instanceof MasterReplica master ? master.epochId() : 0;
     }
 
-    /** Returns whether this site and its mirror site, if it has one, are at feature level 3. */
-    public boolean isEverySiteAtLevel3() {
-        return epochId() != 0;
-    }
-
     /** Returns the sequence number of the most recently opened batch. */
     public long batchNumber() {
         return batchNumber;

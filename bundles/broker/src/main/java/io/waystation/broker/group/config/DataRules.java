@@ -33,7 +33,6 @@ public record DataRules(
                 new GroupSetup.Pending(
                         DelayLevels.parse(values.get("broker.delay.levels").toString()),
                         TimeUnit.DAYS.toMillis(values.number("broker.timer.daysMax")),
-                        values.number("broker.retention.pendingBytes"),
                         new GroupSetup.Transactions(
                                 values.number("broker.transaction.timeoutMs"),
                                 values.number("broker.transaction.checkIntervalMs"),

@@ -174,12 +174,8 @@ public record GroupSetup(
      *
      * @param levelsMs the delay of each delay level, starting with level 1; ascending
      * @param delayMsMax the maximum delay of a scheduled message
-     * @param copiedBytesMax the maximum total size of the pending messages that retention copies to
-     *     the state table before it trims the log. Trimming stops early if it would exceed this
-     *     limit
      */
-    public record Pending(
-            List<Long> levelsMs, long delayMsMax, long copiedBytesMax, Transactions transactions) {
+    public record Pending(List<Long> levelsMs, long delayMsMax, Transactions transactions) {
 
         /**
          * Returns the delay of a delay level. Levels above the highest one use the highest level's

@@ -16,13 +16,10 @@ import io.waystation.internal.store.QueueIndex;
 import io.waystation.spi.log.BatchBuilder;
 import io.waystation.spi.log.EntryKind;
 
-import java.util.function.BooleanSupplier;
-
 /**
  * Records which dead letters are processed: those before the offset of a reserved consumer group,
- * the <em>reader</em>, and those in the queue's {@link DeadLetterMarks}. Below feature level 4
- * there is only the offset. Each {@link QueueKey} names the reader and a dead-letter queue.
- * Thread-safe.
+ * the <em>reader</em>, and those in the queue's {@link DeadLetterMarks}. Each {@link QueueKey}
+ * names the reader and a dead-letter queue. Thread-safe.
  */
 public final class DeadLetterLog {
     /** The number of separate marked ranges in a queue beyond which callers must add none. */
@@ -32,7 +29,6 @@ public final class DeadLetterLog {
     private final Overlay overlay;
     private final BatchPipeline pipeline;
     private final OffsetWriter offsets;
-    private final BooleanSupplier isEverySiteAtLevel4;
     private final CommandDispatcher dispatcher;
 
     public DeadLetterLog(
@@ -40,13 +36,11 @@ public final class DeadLetterLog {
             Overlay overlay,
             BatchPipeline pipeline,
             OffsetWriter offsets,
-            BooleanSupplier isEverySiteAtLevel4,
             CommandDispatcher dispatcher) {
         this.store = store;
         this.overlay = overlay;
         this.pipeline = pipeline;
         this.offsets = offsets;
-        this.isEverySiteAtLevel4 = isEverySiteAtLevel4;
         this.dispatcher = dispatcher;
     }
 
@@ -124,8 +118,7 @@ public final class DeadLetterLog {
                 offsets.write(batch, key, firstPending);
             }
             OffsetRanges marks = processed.after(firstPending);
-            if (isEverySiteAtLevel4.getAsBoolean()
-                    && !marks.ranges().equals(overlay.deadLetterMarks(key.queue()).ranges())) {
+            if (!marks.ranges().equals(overlay.deadLetterMarks(key.queue()).ranges())) {
                 overlay.putDeadLetterMarks(key.queue(), marks, batch.nextPosition());
                 int length = DeadLetterMarks.length(marks.ranges().size());
                 DeadLetterMarks.encode(

@@ -18,7 +18,7 @@ import java.util.List;
  * @param retryDelaysMs the pauses before the retries of protocol plugins' clients; empty for the
  *     default
  * @param createdAtMs when an operator created the group, in epoch milliseconds; 0 if a consumer
- *     did, or below feature level 6
+ *     did, or if it was not recorded
  */
 public record ConsumerGroupSettings(
         String name,

@@ -79,10 +79,7 @@ public final class EntryCodec {
 
     private static final int DELETED = 1;
 
-    /**
-     * Marks a topic with 0 write queues, from feature level 3. The stored count stays positive,
-     * because an earlier release divides by it, and could be linked as a mirror later.
-     */
+    /** Marks a topic with 0 write queues. The stored count stays positive. */
     private static final int NO_WRITE_QUEUES = 0x40;
 
     private static final int ORDERED = 2;
@@ -92,10 +89,10 @@ public final class EntryCodec {
     private static final int ORDERLY = 16;
     private static final int NOTIFIES = 32;
 
-    /** From feature level 3. An earlier release at the other site keeps the delays unread. */
+    /** A consumer group's entry has retry delays. */
     private static final int RETRY_DELAYS = 64;
 
-    /** A consumer group's entry ends with the int64 time of its creation. Feature level 6. */
+    /** A consumer group's entry ends with the int64 time of its creation. */
     private static final int CREATED_AT = 128;
 
     private EntryCodec() {}

@@ -102,7 +102,7 @@ public final class Names {
     }
 
     /**
-     * Returns the name of the POP retry topic that is used at feature level 1. The name is
+     * Returns the name of the POP retry topic of the first release, which is only read. The name is
      * ambiguous: different pairs of consumer group and topic can produce the same one.
      */
     public static String popRetryTopic(String group, String topic) {

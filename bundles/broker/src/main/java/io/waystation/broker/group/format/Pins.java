@@ -17,7 +17,7 @@ public final class Pins {
     /** The letter of the JMS table that has a row for each referenced payload. */
     public static final char JMS_PAYLOAD_TABLE = 'b';
 
-    /** The letter of the JMS table whose rows list several payloads. Feature level 6. */
+    /** The letter of the JMS table whose rows list several payloads. */
     public static final char JMS_PAYLOAD_LIST_TABLE = 'G';
 
     private Pins() {}

@@ -5,8 +5,8 @@ import org.jspecify.annotations.Nullable;
 import java.nio.ByteBuffer;
 
 /**
- * The client for which a POP delivery is renewed. From feature level 4, it can follow the other
- * fields of an entry or state row, as int64, int64 and int8.
+ * The client for which a POP delivery is renewed. It can follow the other fields of an entry or
+ * state row, as int64, int64 and int8.
  *
  * @param client identifies the client within its consumer group
  * @param response identifies the response that carried the message

@@ -2,12 +2,9 @@ package io.waystation.broker.group.format;
 
 import io.waystation.internal.store.StateChanges;
 import io.waystation.internal.store.StateTable;
-import io.waystation.spi.WaystationException;
 import io.waystation.spi.log.LogMeta;
 
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 import java.nio.ByteBuffer;
 
@@ -30,7 +27,6 @@ public record RetentionCheckpoint(long wallMs, long pauseLeftMs, long gapMs, lon
 
     private static final byte[] KEY = {'K'};
     private static final String LOCAL_NAME = "retention";
-    private static final Logger LOG = LoggerFactory.getLogger(RetentionCheckpoint.class);
 
     /** Returns the last applied checkpoint, or null if there is none. */
     public static @Nullable RetentionCheckpoint read(StateTable state) {
@@ -38,8 +34,8 @@ public record RetentionCheckpoint(long wallMs, long pauseLeftMs, long gapMs, lon
     }
 
     /**
-     * Returns the checkpoint from this node's log metadata, or an initial checkpoint if there is
-     * none. A master uses it if the replicated log contains no checkpoint.
+     * Returns the checkpoint that the first release left in this node's log metadata, or an initial
+     * checkpoint if there is none. A master uses it if the replicated log contains no checkpoint.
      *
      * @param activeMs a time at which the group is known to have been running
      */
@@ -52,25 +48,6 @@ public record RetentionCheckpoint(long wallMs, long pauseLeftMs, long gapMs, lon
                         local.pauseLeftMs,
                         local.gapMs,
                         local.unreadDeleted);
-    }
-
-    /**
-     * Stores this checkpoint in this node's log metadata. This is used at feature level 1, which
-     * has no log entry for checkpoints. Returns false if the disk is full.
-     */
-    public boolean saveLocally(LogMeta meta) {
-        ByteBuffer value = ByteBuffer.allocate(LENGTH);
-        encode(value);
-        try {
-            meta.put(LOCAL_NAME, value.array());
-            return true;
-        } catch (WaystationException e) {
-            if (e.category() != WaystationException.Category.RETRY) {
-                throw e;
-            }
-            LOG.warn("Failed to save the retention checkpoint: {}", e.getMessage());
-            return false;
-        }
     }
 
     private static @Nullable RetentionCheckpoint decode(byte @Nullable [] value) {

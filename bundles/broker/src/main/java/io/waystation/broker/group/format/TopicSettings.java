@@ -45,13 +45,13 @@ public record TopicSettings(
      */
     public static final int AUTOMATIC = TopicRoute.AUTOMATIC;
 
-    /** These bits of the permissions hold the message type. Earlier releases ignore them. */
+    /** These bits of the permissions hold the message type. */
     public static final int MESSAGE_TYPE = 0xF00;
 
-    /** The message type of a priority topic, and of its POP retry topics. Feature level 6. */
+    /** The message type of a priority topic, and of its POP retry topics. */
     public static final int PRIORITY_TYPE = 0x700;
 
-    /** These bits of the permissions hold the duplicate window in seconds. Feature level 5. */
+    /** These bits of the permissions hold the duplicate window in seconds. */
     public static final int DUPLICATE_WINDOW = 0x7FFF_0000;
 
     public static final int QUEUES_MAX = 1024;

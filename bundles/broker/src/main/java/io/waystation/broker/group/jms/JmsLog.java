@@ -34,14 +34,7 @@ public final class JmsLog {
     private final DiskGuard disk;
     private final CommandDispatcher dispatcher;
     private final SendWriter sends;
-    private final Levels levels;
-
-    /** Whether this site and its mirror site, if it has one, are at a feature level. */
-    public record Levels(
-            BooleanSupplier isAt4,
-            BooleanSupplier isAt5,
-            BooleanSupplier isAt6,
-            BooleanSupplier isAt7) {}
+    private final BooleanSupplier isEverySiteAtLevel7;
 
     /**
      * Messages to export from JMS to the first queue of a RocketMQ topic. The topic is created if
@@ -55,8 +48,8 @@ public final class JmsLog {
             DiskGuard disk,
             SendWriter sends,
             CommandDispatcher dispatcher,
-            Levels levels) {
-        this.levels = levels;
+            BooleanSupplier isEverySiteAtLevel7) {
+        this.isEverySiteAtLevel7 = isEverySiteAtLevel7;
         this.sends = sends;
         this.store = store;
         this.pipeline = pipeline;
@@ -79,29 +72,9 @@ public final class JmsLog {
         return store.appliedPosition();
     }
 
-    /** Returns whether this site and its mirror site, if it has one, are at feature level 3. */
-    public boolean isEverySiteAtLevel3() {
-        return pipeline.isEverySiteAtLevel3();
-    }
-
-    /** Returns whether this site and its mirror site, if it has one, are at feature level 4. */
-    public boolean isEverySiteAtLevel4() {
-        return levels.isAt4.getAsBoolean();
-    }
-
-    /** Returns whether this site and its mirror site, if it has one, are at feature level 5. */
-    public boolean isEverySiteAtLevel5() {
-        return levels.isAt5.getAsBoolean();
-    }
-
-    /** Returns whether this site and its mirror site, if it has one, are at feature level 6. */
-    public boolean isEverySiteAtLevel6() {
-        return levels.isAt6.getAsBoolean();
-    }
-
     /** Returns whether this site and its mirror site, if it has one, are at feature level 7. */
     public boolean isEverySiteAtLevel7() {
-        return levels.isAt7.getAsBoolean();
+        return isEverySiteAtLevel7.getAsBoolean();
     }
 
     /** Returns the size of the whole store. */
@@ -115,8 +88,8 @@ public final class JmsLog {
     }
 
     /**
-     * Returns whether the disk lacks space to copy this many bytes of old payloads to the end of
-     * the log. Such copies allow the log to be trimmed, so they may use half of the disk's reserve.
+     * Returns whether the disk lacks space for this many bytes of a link's copies. They let
+     * retention continue, so they may use half of the disk's reserve.
      */
     public boolean isReserveFullFor(long bytes) {
         return disk.isFullFor(DiskGuard.Write.DELIVERY, bytes);

@@ -46,8 +46,8 @@ public final class StoreLineage {
 
     /**
      * Returns whether two stores are proven to have the same records up to the given position. The
-     * lineages may be inconclusive, for example for logs written below feature level 3. In that
-     * case, this method compares the checksums of the records that end at that position.
+     * lineages may be inconclusive, for example for logs without epoch ids. In that case, this
+     * method compares the checksums of the records that end at that position.
      */
     public static boolean agreeUpTo(GroupStore first, GroupStore second, long position) {
         Lineage.Comparison comparison = appended(first).compare(appended(second));

@@ -19,7 +19,6 @@ import org.slf4j.LoggerFactory;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /**
@@ -37,29 +36,12 @@ public final class DeletionLog {
     private final Overlay overlay;
     private final BatchPipeline pipeline;
     private final NodeClock clock;
-    private final BooleanSupplier isEnabled;
 
-    /**
-     * Creates the log.
-     *
-     * @param isEnabled returns whether entries of feature level 4 may be written
-     */
-    public DeletionLog(
-            GroupView view,
-            Overlay overlay,
-            BatchPipeline pipeline,
-            NodeClock clock,
-            BooleanSupplier isEnabled) {
+    public DeletionLog(GroupView view, Overlay overlay, BatchPipeline pipeline, NodeClock clock) {
         this.view = view;
         this.overlay = overlay;
         this.pipeline = pipeline;
         this.clock = clock;
-        this.isEnabled = isEnabled;
-    }
-
-    /** Returns how long a deletion made now could be undone; 0 if it would be final. */
-    public long windowMs() {
-        return isEnabled.getAsBoolean() ? Deletion.WINDOW_MS : 0;
     }
 
     /** Records a topic that the same batch goes on to delete. */
@@ -120,7 +102,7 @@ public final class DeletionLog {
     private void keep(BatchBuilder batch, Deletion.Subject subject) {
         if (Deletion.lengthMax(subject) > LENGTH_MAX) {
             LOG.warn("Consumer group {} has too many offsets to be undeleted", subject.name());
-        } else if (isEnabled.getAsBoolean()) {
+        } else {
             long id = batch.nextPosition();
             long held =
                     subject.firstOffsets(view.queues()::ids).entrySet().stream()

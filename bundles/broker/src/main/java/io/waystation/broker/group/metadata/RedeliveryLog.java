@@ -11,7 +11,6 @@ import io.waystation.spi.log.EntryKind;
 
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.BooleanSupplier;
 
 /**
  * Records in the log which messages the master has delivered again after a loss of data, so that
@@ -21,25 +20,16 @@ import java.util.function.BooleanSupplier;
 public final class RedeliveryLog {
     private final GroupStore store;
     private final BatchPipeline pipeline;
-    private final BooleanSupplier isEverySiteAtLevel4;
     private final CommandDispatcher dispatcher;
     private final Map<QueueKey, RedeliveryMark> unwritten = new ConcurrentHashMap<>();
 
-    public RedeliveryLog(
-            GroupStore store,
-            BatchPipeline pipeline,
-            BooleanSupplier isEverySiteAtLevel4,
-            CommandDispatcher dispatcher) {
+    public RedeliveryLog(GroupStore store, BatchPipeline pipeline, CommandDispatcher dispatcher) {
         this.store = store;
         this.pipeline = pipeline;
-        this.isEverySiteAtLevel4 = isEverySiteAtLevel4;
         this.dispatcher = dispatcher;
     }
 
-    /**
-     * Replaces a consumer group's mark in a queue. Does nothing on a slave or below feature level
-     * 4.
-     */
+    /** Replaces a consumer group's mark in a queue. Does nothing on a slave . */
     public void record(String group, long queue, RedeliveryMark mark) {
         QueueKey key = new QueueKey(group, queue);
         if (unwritten.put(key, mark) == null) {
@@ -57,7 +47,7 @@ public final class RedeliveryLog {
 
     private void write(QueueKey key) {
         RedeliveryMark mark = unwritten.remove(key);
-        if (mark != null && isEverySiteAtLevel4.getAsBoolean()) {
+        if (mark != null) {
             int length = RedeliveryMark.length(key);
             BatchBuilder batch = pipeline.open(length);
             mark.encode(batch.beginEntry(EntryKind.REDELIVERY, EntryCodec.VERSION, length), key);

@@ -26,7 +26,6 @@ import java.util.OptionalLong;
 import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Gatherers;
 
@@ -56,7 +55,6 @@ public final class RemovalLog implements GroupFeature {
 
     private final GroupStore store;
     private final BatchPipeline pipeline;
-    private final BooleanSupplier isEnabled;
     private final Supplier<OptionalLong> trustedWallMs;
     private final CommandDispatcher dispatcher;
     private final Map<Removal.Key, Removal> unapplied = new HashMap<>();
@@ -85,25 +83,21 @@ public final class RemovalLog implements GroupFeature {
      * A topic's records.
      *
      * @param omitted the number of older records beyond {@link #LISTED_MAX}
-     * @param isRecording false below feature level 5, where removals leave no record
      */
-    public record Listing(List<Removal> removals, int omitted, boolean isRecording) {}
+    public record Listing(List<Removal> removals, int omitted) {}
 
     /**
      * Creates the log.
      *
-     * @param isEnabled returns whether entries of feature level 5 may be written
      * @param trustedWallMs returns the time, or nothing after a jump, which must expire no record
      */
     public RemovalLog(
             GroupStore store,
             BatchPipeline pipeline,
-            BooleanSupplier isEnabled,
             Supplier<OptionalLong> trustedWallMs,
             CommandDispatcher dispatcher) {
         this.store = store;
         this.pipeline = pipeline;
-        this.isEnabled = isEnabled;
         this.trustedWallMs = trustedWallMs;
         this.dispatcher = dispatcher;
     }
@@ -132,8 +126,7 @@ public final class RemovalLog implements GroupFeature {
                                 }
                                 return true;
                             });
-                    reply.done(
-                            new Listing(List.copyOf(latest), omitted[0], isEnabled.getAsBoolean()));
+                    reply.done(new Listing(List.copyOf(latest), omitted[0]));
                 },
                 reply);
     }
@@ -146,16 +139,9 @@ public final class RemovalLog implements GroupFeature {
      * @param followingBytes the length of that entry
      */
     public void add(List<Count> counts, int followingBytes) {
-        if (isEnabled.getAsBoolean()) {
-            counts.stream()
-                    .gather(Gatherers.windowFixed(RECORDS_PER_ENTRY_MAX))
-                    .forEach(part -> addPart(part, followingBytes));
-        }
-    }
-
-    /** Returns whether removals leave records. */
-    public boolean isRecording() {
-        return isEnabled.getAsBoolean();
+        counts.stream()
+                .gather(Gatherers.windowFixed(RECORDS_PER_ENTRY_MAX))
+                .forEach(part -> addPart(part, followingBytes));
     }
 
     /** Returns the losses whose latest removal was within {@link #LOSS_KEPT_MS}. */
@@ -174,13 +160,11 @@ public final class RemovalLog implements GroupFeature {
 
     /** Stores an alarm for {@link #LOSS_KEPT_MS}, so that the next master can raise it too. */
     public void storeAlarm(ReplicaAlarm alarm) {
-        if (isEnabled.getAsBoolean()) {
-            String texts = String.join("\n", alarm.kind(), alarm.subject(), alarm.message());
-            Removal.Key key = new Removal.Key(ALARMS, RemovalCause.POLICY, texts);
-            BatchBuilder batch = pipeline.open(empty(key).length());
-            long nowMs = batch.storeTimeMs();
-            write(batch, List.of(new Removal(key, 1, alarm.value(), nowMs, nowMs)));
-        }
+        String texts = String.join("\n", alarm.kind(), alarm.subject(), alarm.message());
+        Removal.Key key = new Removal.Key(ALARMS, RemovalCause.POLICY, texts);
+        BatchBuilder batch = pipeline.open(empty(key).length());
+        long nowMs = batch.storeTimeMs();
+        write(batch, List.of(new Removal(key, 1, alarm.value(), nowMs, nowMs)));
     }
 
     /** Returns the alarms whose records have been applied, in no order. */
@@ -259,7 +243,7 @@ public final class RemovalLog implements GroupFeature {
 
     @Override
     public void tick() {
-        if (++ticks % TICKS_PER_SWEEP == 0 && isEnabled.getAsBoolean()) {
+        if (++ticks % TICKS_PER_SWEEP == 0) {
             dispatcher.run(() -> trustedWallMs.get().ifPresent(this::sweep), _ -> {});
         }
     }

@@ -8,8 +8,6 @@ import io.waystation.broker.group.format.QueueKey;
 import io.waystation.broker.group.format.ResetEntries;
 import io.waystation.broker.group.format.StateKeys;
 import io.waystation.internal.store.GroupStore;
-import io.waystation.spi.cluster.FeatureLevel;
-import io.waystation.spi.env.NodeEnvironment;
 import io.waystation.spi.log.BatchBuilder;
 import io.waystation.spi.log.EntryKind;
 
@@ -20,15 +18,14 @@ import java.util.function.IntFunction;
 
 /**
  * Records consumer offset resets in the log until the running consumers have adopted them, that is,
- * switched to the new offsets. This lets the next master enforce a reset after a failover. Below
- * feature level 2, only the new offsets are written. Thread-safe.
+ * switched to the new offsets. This lets the next master enforce a reset after a failover.
+ * Thread-safe.
  */
 public final class ResetLog {
 
     private final GroupStore store;
     private final BatchPipeline pipeline;
     private final OffsetWriter offsets;
-    private final NodeEnvironment environment;
     private final CommandDispatcher dispatcher;
 
     /** A reset of one consumer group's offset in one queue. */
@@ -38,12 +35,10 @@ public final class ResetLog {
             GroupStore store,
             BatchPipeline pipeline,
             OffsetWriter offsets,
-            NodeEnvironment environment,
             CommandDispatcher dispatcher) {
         this.store = store;
         this.pipeline = pipeline;
         this.offsets = offsets;
-        this.environment = environment;
         this.dispatcher = dispatcher;
     }
 
@@ -103,7 +98,7 @@ public final class ResetLog {
 
     private void write(
             IntFunction<BatchBuilder> open, String group, long[] queues, long[] targets) {
-        if (queues.length == 0 || !environment.features().isEnabled(FeatureLevel.V2)) {
+        if (queues.length == 0) {
             return;
         }
         int length = EntryCodec.textLength(group) + queues.length * 2 * Long.BYTES;

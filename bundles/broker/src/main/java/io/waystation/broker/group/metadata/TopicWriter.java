@@ -43,8 +43,7 @@ public final class TopicWriter implements TopicCommands {
      * What the writer depends on outside the log.
      *
      * @param mayCreateTopic returns whether a send may automatically create the named topic
-     * @param creationTimeMs returns the time to store in a new consumer group; 0 below feature
-     *     level 6
+     * @param creationTimeMs returns the time to store in a new consumer group
      */
     public record Context(
             Supplier<GroupSetup.Topics> rules,
@@ -287,15 +286,6 @@ public final class TopicWriter implements TopicCommands {
                     "a topic must have 1 to "
                             + TopicSettings.QUEUES_MAX
                             + " queues; only its write queues may be 0");
-        }
-        if (topic.writeQueues() == 0 && !pipeline.isEverySiteAtLevel3()) {
-            // An earlier release would store the topic as writable, and keep it so after its
-            // upgrade.
-            return new Refusal(
-                    Reason.INVALID,
-                    "A topic with 0 write queues requires feature level 3 at both sites, but the"
-                        + " other site has not reported it. Check the link, upgrade that site, then"
-                        + " run 'waystation cluster finalize-upgrade' there.");
         }
         return overlay.topic(topic.name()) == null ? checkNewTopic(topic.name()) : null;
     }

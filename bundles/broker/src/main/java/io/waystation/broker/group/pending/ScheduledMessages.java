@@ -29,7 +29,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -57,7 +56,6 @@ public final class ScheduledMessages implements GroupFeature {
     /**
      * The components of the group that the feature depends on.
      *
-     * @param reclaims returns whether the space around other messages can be reclaimed
      * @param onDiscarded receives the position of the newest discarded message
      */
     public record Parts(
@@ -66,7 +64,6 @@ public final class ScheduledMessages implements GroupFeature {
             Overlay overlay,
             BatchPipeline pipeline,
             RemovalLog removals,
-            BooleanSupplier reclaims,
             LongConsumer onDiscarded) {}
 
     /**
@@ -150,14 +147,6 @@ public final class ScheduledMessages implements GroupFeature {
     }
 
     private void discard(List<Item> items, RemovalCause cause, String user, Completion completion) {
-        if (!parts.reclaims.getAsBoolean()) {
-            completion.refused(
-                    new Refusal(
-                            Refusal.Reason.INVALID,
-                            "discarding scheduled messages requires feature level 4; upgrade and"
-                                    + " finalize every site"));
-            return;
-        }
         if (!items.isEmpty()) {
             // After a message in the same record, the end of a due one would look like its
             // delivery.
@@ -195,7 +184,7 @@ public final class ScheduledMessages implements GroupFeature {
 
     @Override
     public void tick() {
-        if (++ticks % TICKS_PER_SWEEP == 0 && sweep == null && parts.reclaims.getAsBoolean()) {
+        if (++ticks % TICKS_PER_SWEEP == 0 && sweep == null) {
             dispatcher.run(this::startSweep, _ -> {});
         }
     }

@@ -33,8 +33,8 @@ public abstract class PopCommand implements Completion {
     /**
      * The parameters of a POP request.
      *
-     * @param retryTopic the POP retry topic in the name format of feature level 1. The retry topic
-     *     in the V2 format, used from feature level 2, is read as well
+     * @param retryTopic the POP retry topic in the former name format. The retry topic in the V2
+     *     format is read as well
      * @param queueId a queue id of the topic, or {@link #ANY_QUEUE}
      * @param messagesMax the maximum number of messages; at least 1
      * @param bytesMax the maximum response size; the first message is returned even if it is larger

@@ -20,7 +20,6 @@ final class PopDeliveryWriter {
     private final BatchPipeline pipeline;
     private final NodeClock clock;
     private final PopRanges ranges;
-    private final PopHolders holders;
 
     /** How the caller is to complete the request. */
     enum Outcome {
@@ -40,17 +39,11 @@ final class PopDeliveryWriter {
         DELIVERED
     }
 
-    PopDeliveryWriter(
-            Overlay overlay,
-            BatchPipeline pipeline,
-            NodeClock clock,
-            PopRanges ranges,
-            PopHolders holders) {
+    PopDeliveryWriter(Overlay overlay, BatchPipeline pipeline, NodeClock clock, PopRanges ranges) {
         this.overlay = overlay;
         this.pipeline = pipeline;
         this.clock = clock;
         this.ranges = ranges;
-        this.holders = holders;
     }
 
     Outcome write(PopAttempt attempt) {
@@ -62,7 +55,7 @@ final class PopDeliveryWriter {
                         Math.max(clock.wallMs(), attempt.popTimeMsMin()),
                         parameters.invisibleMs(),
                         parameters.isOrdered(),
-                        holders.of(command));
+                        command.holder());
         List<PopCodec.Part> parts = attempt.parts();
         int length = PopCodec.deliveriesLengthMax(attributes, parts);
         boolean awaitsCommit = parameters.isOrdered() || !pipeline.mayRespondEarly();

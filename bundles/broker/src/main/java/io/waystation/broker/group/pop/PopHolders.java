@@ -10,7 +10,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.SequencedMap;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 
 /**
  * Tracks which {@linkplain PopHolder holders} are running and which responses have reached them,
@@ -34,7 +33,6 @@ final class PopHolders {
     private static final int ENTRIES_MAX = 65_536;
 
     private final NodeClock clock;
-    private final BooleanSupplier canBeStored;
 
     // Both maps hold the time of the last report, oldest first.
     private final SequencedMap<Client, Long> running = new LinkedHashMap<>();
@@ -44,14 +42,8 @@ final class PopHolders {
 
     private record Response(Client client, long id) {}
 
-    PopHolders(NodeClock clock, BooleanSupplier canBeStored) {
+    PopHolders(NodeClock clock) {
         this.clock = clock;
-        this.canBeStored = canBeStored;
-    }
-
-    /** Returns the holder to store with a request's deliveries. */
-    @Nullable PopHolder of(PopCommand command) {
-        return canBeStored.getAsBoolean() ? command.holder() : null;
     }
 
     void running(String group, @Nullable PopHolder holder) {

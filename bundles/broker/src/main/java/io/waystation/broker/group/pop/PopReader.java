@@ -71,7 +71,7 @@ public final class PopReader {
         this.writeAcknowledgements = writeAcknowledgements;
         this.polls = new PopLongPolls(clock);
         this.ranges = new PopRanges(state, store, overlay, context);
-        this.deliveries = new PopDeliveryWriter(overlay, pipeline, clock, ranges, holders);
+        this.deliveries = new PopDeliveryWriter(overlay, pipeline, clock, ranges);
     }
 
     /**
@@ -80,7 +80,6 @@ public final class PopReader {
      *
      * @param expired called for each expired delivery whose message the host must move to a retry
      *     or dead-letter topic, or drop
-     * @param isEverySiteAtLevel4 whether deliveries may be stored with their holders
      * @param isEverySiteAtLevel7 whether filters may be stored; thread-safe
      */
     public record Context(
@@ -89,7 +88,6 @@ public final class PopReader {
             CommandDispatcher dispatcher,
             StartOffsets starts,
             Consumer<PopExpired> expired,
-            BooleanSupplier isEverySiteAtLevel4,
             BooleanSupplier isEverySiteAtLevel7) {}
 
     void pop(PopCommand command) {

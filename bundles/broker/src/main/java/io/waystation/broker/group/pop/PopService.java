@@ -79,7 +79,7 @@ public final class PopService implements PopCommands, GroupFeature {
         this.expired = context.expired();
         this.isEverySiteAtLevel7 = context.isEverySiteAtLevel7();
         this.state = state.pops();
-        holders = new PopHolders(clock, context.isEverySiteAtLevel4());
+        holders = new PopHolders(clock);
         acknowledgements =
                 new PopAcknowledgements(overlay, pipeline, executor, dispatcher, holders);
         reader =

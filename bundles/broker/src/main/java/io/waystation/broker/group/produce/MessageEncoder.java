@@ -12,7 +12,6 @@ import io.waystation.spi.log.MessageEntry;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.util.function.BooleanSupplier;
 
 /**
  * Writes messages into a batch in RocketMQ's stored message format, so that a pull response can be
@@ -37,18 +36,15 @@ public final class MessageEncoder {
 
     private final ByteBuffer storeHost;
     private final byte[] cluster;
-    private final BooleanSupplier addsRegion;
 
     /**
      * Creates an encoder.
      *
      * @param storeHost IPv4 or IPv6 address, then the port as int32
      * @param cluster the cluster name, which every message carries as a property
-     * @param addsRegion whether messages also carry a region. It would keep an earlier release from
-     *     recognizing a repeated send after a failover
      */
-    public MessageEncoder(ByteBuffer storeHost, String cluster, BooleanSupplier addsRegion) {
-        this.addsRegion = addsRegion;
+    public MessageEncoder(ByteBuffer storeHost, String cluster) {
+
         this.storeHost = storeHost;
         this.cluster = ("CLUSTER" + (char) 1 + cluster + (char) 2).getBytes(StandardCharsets.UTF_8);
     }
@@ -148,8 +144,7 @@ public final class MessageEncoder {
         // first, so that a producer's own value takes precedence.
         if (!draft.hasCluster()
                 && properties.remaining() + cluster.length + RETRY_ROOM_BYTES
-                        < PropertyLimit.BYTES_MAX
-                && addsRegion.getAsBoolean()) {
+                        < PropertyLimit.BYTES_MAX) {
             out.put(REGION);
         }
         out.put(properties.duplicate());

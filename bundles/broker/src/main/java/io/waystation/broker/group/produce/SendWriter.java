@@ -14,8 +14,6 @@ import io.waystation.broker.group.state.QueueCursor;
 import io.waystation.broker.group.state.WritableTopic;
 import io.waystation.broker.group.storage.StorageGuard;
 import io.waystation.internal.log.MessageLimits;
-import io.waystation.spi.cluster.ClusterFeatures;
-import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.spi.env.NodeClock;
 import io.waystation.spi.env.NodeEnvironment;
 import io.waystation.spi.log.BatchBuilder;
@@ -41,7 +39,7 @@ public final class SendWriter implements GroupFeature {
     private final MessageEncoder encoder;
     private final RandomGenerator random;
     private final NodeClock clock;
-    private final ClusterFeatures features;
+
     private final Supplier<GroupSetup.Transactions> transactions;
     private final ArrayDeque<SendCommand> held = new ArrayDeque<>();
     private final DiskGuard disk;
@@ -64,7 +62,7 @@ public final class SendWriter implements GroupFeature {
         this.encoder = encoder;
         this.random = environment.random();
         this.clock = environment.clock();
-        this.features = environment.features();
+
         this.transactions = transactions;
         this.disk = disk;
         this.storage = storage;
@@ -265,14 +263,6 @@ public final class SendWriter implements GroupFeature {
         if (length > MessageLimits.STORED_BYTES_MAX) {
             return new Refusal(
                     Reason.TOO_LARGE, length + " bytes exceed the size limit of a request");
-        }
-        if (length > MessageLimits.BODY_BYTES_DEFAULT
-                && !features.isEnabled(FeatureLevel.V2)
-                && command.messages().stream().mapToLong(draft -> draft.body().remaining()).sum()
-                        > MessageLimits.BODY_BYTES_DEFAULT) {
-            return new Refusal(
-                    Reason.TOO_LARGE,
-                    features.refusal(FeatureLevel.V2, "A message of more than 4 MiB"));
         }
         TopicSettings settings = topic.settings();
         if (!settings.isWritable()) {

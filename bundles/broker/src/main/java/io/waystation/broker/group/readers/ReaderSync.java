@@ -24,7 +24,6 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 
 /**
@@ -55,23 +54,14 @@ public final class ReaderSync implements GroupFeature {
     private int lastTopicAtStart;
     private @Nullable Progress adopted;
     private @Nullable Jobs jobs;
-    private boolean wasAtOffsetLimit;
 
-    /**
-     * The components of the group that the feature depends on.
-     *
-     * @param recordsDeletions returns whether deletions are recorded, without which an outdated
-     *     announcement could not be recognized
-     * @param storesReaders returns whether both sites can read a {@code READERS} entry
-     */
+    /** The components of the group that the feature depends on. */
     public record Parts(
             GroupState state,
             GroupView view,
             OffsetWriter offsets,
             BatchPipeline pipeline,
-            GroupAlarms alarms,
-            BooleanSupplier recordsDeletions,
-            BooleanSupplier storesReaders) {}
+            GroupAlarms alarms) {}
 
     private record Link(AnnouncedReaders announced, Peers peers) {}
 
@@ -140,7 +130,7 @@ public final class ReaderSync implements GroupFeature {
     @Override
     public void tick() {
         Link current = link;
-        if (current == null || own == null || !parts.recordsDeletions.getAsBoolean()) {
+        if (current == null || own == null) {
             return;
         }
         Jobs running = jobs == null ? new Jobs(newJob(current), newJob(current)) : jobs;
@@ -178,7 +168,7 @@ public final class ReaderSync implements GroupFeature {
 
     private void store(Link current) {
         Set<GroupName> others = new HashSet<>(current.peers.groups());
-        if (others.remove(group) && parts.storesReaders.getAsBoolean()) {
+        if (others.remove(group)) {
             if (log == null) {
                 log =
                         new ReaderLog(
@@ -201,11 +191,6 @@ public final class ReaderSync implements GroupFeature {
         if (StateLimits.isAtOffsetLimit(parts.state)) {
             // Retention keeps everything meanwhile, and runs after this feature once there is room.
             adopted = null;
-            wasAtOffsetLimit = true;
-        } else if (wasAtOffsetLimit && !parts.storesReaders.getAsBoolean()) {
-            // Retention knows the readers only from their offsets, so they cannot wait for a job.
-            wasAtOffsetLimit = false;
-            dispatcher.run(() -> adopt(withoutOffset(current), Integer.MAX_VALUE, 0), _ -> {});
         } else if (!now.equals(adopted) && !job.isRunning()) {
             job.start(() -> withoutOffset(current), readers -> adoptInSteps(job, readers, 0, now));
         }
@@ -242,7 +227,7 @@ public final class ReaderSync implements GroupFeature {
 
     private void adoptInSteps(
             BackgroundJob job, Iterator<TopicReader> readers, int addedBefore, Progress progress) {
-        int added = adopt(readers, EXAMINED_PER_TASK_MAX, addedBefore);
+        int added = adopt(readers, addedBefore);
         // At the offset limit, readers were refused.
         if (added < READERS_PER_TICK_MAX && !StateLimits.isAtOffsetLimit(parts.state)) {
             if (readers.hasNext()) {
@@ -254,14 +239,16 @@ public final class ReaderSync implements GroupFeature {
     }
 
     /** Examines the next readers, and returns how many have got offsets since the tick. */
-    private int adopt(Iterator<TopicReader> readers, int examinedMax, int addedBefore) {
+    private int adopt(Iterator<TopicReader> readers, int addedBefore) {
         if (!readers.hasNext()) {
             return addedBefore;
         }
         Set<String> deletedTopics = recentlyDeleted(Deletion.OfTopic.class);
         Set<String> deletedGroups = recentlyDeleted(Deletion.OfGroup.class);
         int added = addedBefore;
-        for (int i = 0; i < examinedMax && added < READERS_PER_TICK_MAX && readers.hasNext(); i++) {
+        for (int i = 0;
+                i < EXAMINED_PER_TASK_MAX && added < READERS_PER_TICK_MAX && readers.hasNext();
+                i++) {
             TopicReader next = readers.next();
             Subscription reader = next.subscription();
             TopicSettings topic = parts.state.topic(reader.topic());

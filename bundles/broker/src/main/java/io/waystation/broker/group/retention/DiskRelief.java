@@ -96,9 +96,7 @@ final class DiskRelief {
             return planner.apply(Cutoff.NONE);
         }
         RetentionPlan plan = planner.apply(oldest);
-        if (plan.trimPosition() < oldest.consumed()
-                && !plan.isBlocked()
-                && parts.reclaims().getAsBoolean()) {
+        if (plan.trimPosition() < oldest.consumed() && !plan.isBlocked()) {
             return advance(needed, stride, planner);
         }
         cursor = 0;

@@ -175,13 +175,7 @@ public final class PolicyCommands {
             Supplier<@Nullable Refusal> precondition, Runnable command, Refusable caller) {
         dispatcher.post(
                 () -> {
-                    Refusal refusal =
-                            parts.reclaims().getAsBoolean()
-                                    ? precondition.get()
-                                    : new Refusal(
-                                            Refusal.Reason.INVALID,
-                                            "topic policies and purges require feature level 4;"
-                                                    + " upgrade and finalize every site");
+                    Refusal refusal = precondition.get();
                     if (refusal == null) {
                         command.run();
                     } else {

@@ -49,7 +49,7 @@ final class RemovalCounter {
         add(
                 deleted,
                 new RetentionPlan(
-                        store.appliedPosition(), new Cuts(), 0, Causes.ofOperator(""), null, false),
+                        store.appliedPosition(), new Cuts(), 0, Causes.ofOperator(""), null),
                 unread.readers(),
                 removals);
         return removals;

@@ -113,12 +113,8 @@ public final class RetentionAlarms {
                 .replace(UNREAD_HIDDEN, bySubject(UNREAD_HIDDEN, unread, Backlog::topic, message));
     }
 
-    /**
-     * Logs a warning if a committed log trim has deleted unread messages.
-     *
-     * @param isRecorded false below feature level 5, where this raises the alarms itself
-     */
-    void deleted(Unread unread, String cause, boolean isRecorded) {
+    /** Logs a warning if a committed log trim has deleted unread messages. */
+    void deleted(Unread unread, String cause) {
         if (unread.messages() == 0) {
             return;
         }
@@ -128,10 +124,6 @@ public final class RetentionAlarms {
                 unread.messages(),
                 cause,
                 unread.describe());
-        if (!isRecorded) {
-            bySubject(UNREAD_DELETED, unread, backlogs -> describeLoss(cause, backlogs))
-                    .forEach(alarm -> alarms.raise(alarm, RemovalLog.LOSS_KEPT_MS));
-        }
     }
 
     /** Reports the recorded losses of unread messages. */

@@ -16,15 +16,13 @@ import java.util.function.UnaryOperator;
  * @param cuts the messages that are deleted queue by queue
  * @param reclaimPosition the new reclaim position; 0 if it stays
  * @param obstacle what limits the deletion, if anything other than messages does
- * @param isUnfinished whether a part of the trim is left to the next plan
  */
 record RetentionPlan(
         long trimPosition,
         Cuts cuts,
         long reclaimPosition,
         Causes causes,
-        @Nullable Obstacle obstacle,
-        boolean isUnfinished) {
+        @Nullable Obstacle obstacle) {
 
     /**
      * A feature that needs a part of the log.
@@ -67,8 +65,7 @@ record RetentionPlan(
 
     /** Returns the plan for an operator's command, which neither trims nor reclaims. */
     static RetentionPlan ofOperator(Cuts cuts, String user) {
-        return new RetentionPlan(
-                RetentionLimits.NO_TRIM, cuts, 0, Causes.ofOperator(user), null, false);
+        return new RetentionPlan(RetentionLimits.NO_TRIM, cuts, 0, Causes.ofOperator(user), null);
     }
 
     boolean deletes() {

@@ -12,8 +12,6 @@ import io.waystation.broker.group.settings.GroupSettings;
 import io.waystation.broker.group.settings.PolicySettings;
 import io.waystation.internal.store.GroupStore;
 
-import org.jspecify.annotations.Nullable;
-
 import java.util.function.Function;
 import java.util.function.LongFunction;
 import java.util.function.Predicate;
@@ -24,11 +22,6 @@ import java.util.function.Predicate;
  * the group's executor.
  */
 final class RetentionPlanner {
-    /**
-     * Maximum number of bytes of scheduled and half messages that one trim copies to the state
-     * table. If there are more, the log is trimmed in several steps.
-     */
-    private static final long COPY_BYTES_MAX = 4 << 20;
 
     private final RetentionService.Parts parts;
     private final GroupStore store;
@@ -36,9 +29,6 @@ final class RetentionPlanner {
     private final TrimHolds holds;
     private final Scanners scanners;
     private final Function<Cutoffs, Cuts> inTurns;
-
-    /** How far a trim goes, what limits it, and whether the next one can go further at once. */
-    private record Trim(long position, @Nullable String holder, boolean isUnfinished) {}
 
     RetentionPlanner(
             RetentionService.Parts parts,
@@ -64,11 +54,7 @@ final class RetentionPlanner {
                 limits.byAge() >= limits.bySize() ? RemovalCause.AGE : RemovalCause.SIZE;
         long expired = Math.min(limits.expired(), groupPositionMax);
         Cutoff forced =
-                new Cutoff(
-                        Math.min(forSpace.readOrNot(), groupPositionMax),
-                        parts.reclaims().getAsBoolean()
-                                ? forSpace.consumed()
-                                : scanners.unread().consumedPrefix(forSpace.consumed()));
+                new Cutoff(Math.min(forSpace.readOrNot(), groupPositionMax), forSpace.consumed());
         PolicySettings policies = settings.policies();
         Predicate<String> hasDefaultAge =
                 topic ->
@@ -101,7 +87,6 @@ final class RetentionPlanner {
 
     private RetentionPlan plan(
             long expired, Cutoff forced, boolean isDiskPressure, LongFunction<Causes> causesUpTo) {
-        boolean reclaims = parts.reclaims().getAsBoolean();
         long trimmed = store.trimmedPosition();
         long wanted = Math.max(expired, forced.end());
         TrimHolds.Limit held = limit(Step.EXPIRE, wanted, isDiskPressure);
@@ -112,23 +97,18 @@ final class RetentionPlanner {
                         ? inTurns.apply(cutoffs)
                         : scanners.queues().cutOwn(cutoffs);
 
-        // Always scanned here: the feature level may have changed since the caller read it.
         long consumed =
                 Math.min(scanners.unread().consumedPrefix(forced.consumed()), cuts.keptPosition);
         long unneeded =
                 Math.max(
                         Math.min(expired, cuts.keptPosition),
                         Math.max(forced.readOrNot(), consumed));
-        Trim trim = trimLimit(limit(Step.TRIM, wanted, isDiskPressure), unneeded);
+        TrimHolds.Limit trim = trimLimit(limit(Step.TRIM, wanted, isDiskPressure), unneeded);
         long trimPosition = trim.position() > trimmed ? trim.position() : NO_TRIM;
         Obstacle obstacle =
                 held.holder() != null
                         ? new Obstacle(held.holder(), false)
-                        : trim.holder() != null ? new Obstacle(trim.holder(), reclaims) : null;
-        if (!reclaims) {
-            return new RetentionPlan(
-                    trimPosition, new Cuts(), 0, causes, obstacle, trim.isUnfinished());
-        }
+                        : trim.holder() != null ? new Obstacle(trim.holder(), true) : null;
 
         long start = Math.max(trimmed, trimPosition);
         if (forced.end() == NO_TRIM && cuts.lastPosition < trimPosition) {
@@ -145,8 +125,7 @@ final class RetentionPlanner {
                         reclaimLimit(held.position(), start, isDiskPressure),
                         reclaimLimit(deleted, start, false));
 
-        return new RetentionPlan(
-                trimPosition, cuts, reclaim, causes, obstacle, trim.isUnfinished());
+        return new RetentionPlan(trimPosition, cuts, reclaim, causes, obstacle);
     }
 
     private TrimHolds.Limit limit(Step step, long wanted, boolean isDiskPressure) {
@@ -163,35 +142,12 @@ final class RetentionPlanner {
         return position > current ? position : 0;
     }
 
-    /**
-     * Limits a trim by the scheduled and half messages. They stay in place if space can be
-     * reclaimed around them; otherwise the trim copies them to the state table.
-     */
-    private Trim trimLimit(TrimHolds.Limit held, long unneeded) {
-        long trimmed = store.trimmedPosition();
+    /** Limits a trim by the scheduled and half messages, which stay in place. */
+    private TrimHolds.Limit trimLimit(TrimHolds.Limit held, long unneeded) {
         long wanted = Math.min(held.position(), unneeded);
-
-        if (wanted <= trimmed) {
-            return new Trim(wanted, held.holder(), false);
-        }
-        if (parts.reclaims().getAsBoolean()) {
-            long position = parts.pending().trimLimit(wanted, 0, 0);
-            return new Trim(
-                    position,
-                    position < wanted ? "scheduled and half messages" : held.holder(),
-                    false);
-        }
         long position =
-                parts.pending()
-                        .trimLimit(
-                                wanted,
-                                COPY_BYTES_MAX,
-                                settings.rules().pending().copiedBytesMax());
-        if (position <= trimmed) {
-            parts.listener().onTrimHeld(parts.pending().copiedBytes());
-            return new Trim(
-                    position, "scheduled and half messages (broker.retention.pendingBytes)", false);
-        }
-        return new Trim(position, held.holder(), position < wanted);
+                wanted > store.trimmedPosition() ? parts.pending().trimLimit(wanted) : wanted;
+        return new TrimHolds.Limit(
+                position, position < wanted ? "scheduled and half messages" : held.holder());
     }
 }

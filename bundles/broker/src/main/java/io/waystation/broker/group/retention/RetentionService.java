@@ -32,7 +32,6 @@ import org.jspecify.annotations.Nullable;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -76,7 +75,6 @@ public final class RetentionService implements GroupFeature {
     /**
      * The components of the group that retention depends on.
      *
-     * @param reclaims returns whether both sites can read a {@code RECLAIM} entry
      * @param quotaUse supplies the function that returns what counts against a topic's quota
      * @param broadcastTopics supplies the topics to which only broadcasting consumers are connected
      */
@@ -88,7 +86,6 @@ public final class RetentionService implements GroupFeature {
             BatchPipeline pipeline,
             RemovalLog removals,
             DiskGuard disk,
-            BooleanSupplier reclaims,
             Supplier<Function<TopicSettings, Long>> quotaUse,
             Supplier<Set<String>> broadcastTopics,
             RetentionListener listener) {}
@@ -190,7 +187,7 @@ public final class RetentionService implements GroupFeature {
         alarms.reclaimProblem(store.reclaimStatus().problem());
         if (ticks % TICKS_PER_CHECK == 0 || isUrgent) {
             dispatcher.run(this::check, refusal -> {});
-        } else if (writer.hasUnfinishedTrim() || relief.isUrgent()) {
+        } else if (relief.isUrgent()) {
             dispatcher.run(() -> enforce(limits()), refusal -> {});
         } else if (expiring != null) {
             dispatcher.run(this::continueSurvey, refusal -> {});
@@ -369,7 +366,6 @@ public final class RetentionService implements GroupFeature {
     private boolean isRelievedByConsumed(RetentionLimits limits) {
         return limits.bytesOverWarning() > 0
                 && limits.rules().diskPercentMax() == GroupSetup.Retention.CONSUMED_ONLY
-                && parts.reclaims.getAsBoolean()
                 && (obstacle == null || obstacle.isPassable())
                 && limits.bytesOverWarning()
                         <= store.reclaimStatus().pendingBytes() + freeableBytes(limits);

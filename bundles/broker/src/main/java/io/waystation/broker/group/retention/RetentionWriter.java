@@ -11,7 +11,6 @@ import io.waystation.broker.group.format.RetentionCheckpoint;
 import io.waystation.broker.group.format.TopicSettings;
 import io.waystation.broker.group.metadata.RemovalLog;
 import io.waystation.internal.store.GroupStore;
-import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.spi.env.NodeEnvironment;
 import io.waystation.spi.log.BatchBuilder;
 import io.waystation.spi.log.BatchRecord;
@@ -56,7 +55,6 @@ final class RetentionWriter {
     private long unreadWritten;
 
     private int writesInFlight;
-    private boolean hasUnfinishedTrim;
 
     RetentionWriter(
             RetentionService.Parts parts,
@@ -101,14 +99,9 @@ final class RetentionWriter {
         return writesInFlight == 0;
     }
 
-    /** Returns whether the last plan left a part of its trim to the next one. */
-    boolean hasUnfinishedTrim() {
-        return hasUnfinishedTrim;
-    }
-
     /** Appends the entries of a plan, if it has any. */
     void write(RetentionPlan plan) {
-        hasUnfinishedTrim = plan.isUnfinished();
+
         if (!plan.deletes()) {
             writeReclaim(plan);
             return;
@@ -131,10 +124,7 @@ final class RetentionWriter {
             unreadDeleted = total;
             removals.causes()
                     .forEach(cause ->
-                            alarms.deleted(
-                                    removals.unread(cause::equals),
-                                    cause.toString(),
-                                    records.isRecording()));
+                            alarms.deleted(removals.unread(cause::equals), cause.toString()));
             reportLosses();
             reported.run();
         });
@@ -149,9 +139,7 @@ final class RetentionWriter {
      * too.
      */
     void reportLosses() {
-        if (records.isRecording()) {
-            alarms.lost(records.recentLosses(environment.clock().wallMs()));
-        }
+        alarms.lost(records.recentLosses(environment.clock().wallMs()));
     }
 
     /** Records the messages of a deleted topic. The caller then makes its deletion final. */
@@ -219,12 +207,8 @@ final class RetentionWriter {
     }
 
     private void write(RetentionCheckpoint checkpoint) {
-        if (environment.features().isEnabled(FeatureLevel.V2)) {
-            append(EntryKind.RETENTION, RetentionCheckpoint.LENGTH, checkpoint::encode);
-            afterCommit(() -> saved = checkpoint);
-        } else if (checkpoint.saveLocally(store.log().meta())) {
-            saved = checkpoint;
-        }
+        append(EntryKind.RETENTION, RetentionCheckpoint.LENGTH, checkpoint::encode);
+        afterCommit(() -> saved = checkpoint);
     }
 
     /**

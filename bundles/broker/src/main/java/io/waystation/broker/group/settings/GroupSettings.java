@@ -66,14 +66,12 @@ public final class GroupSettings implements GroupFeature {
      * The components of the group that the settings depend on.
      *
      * @param options supplies the group's options, or null until the controller has sent them
-     * @param isAtLevel4 returns whether both sites can read a {@code DATA_SETTINGS} entry
      */
     public record Parts(
             GroupState state,
             GroupStore store,
             BatchPipeline pipeline,
-            Supplier<@Nullable Map<String, String>> options,
-            BooleanSupplier isAtLevel4) {}
+            Supplier<@Nullable Map<String, String>> options) {}
 
     public GroupSettings(GroupSetup setup, Parts parts, CommandDispatcher dispatcher) {
         this.setup = setup;
@@ -239,7 +237,7 @@ public final class GroupSettings implements GroupFeature {
         StoredSettings logged = latest().orElse(null);
         if (logged == null) {
             seed(settings, known);
-            return isWriter && !awaitsNodes && options != null && parts.isAtLevel4.getAsBoolean();
+            return isWriter && !awaitsNodes && options != null;
         }
         awaitsNodes = false;
         use(isWriter ? updated(logged, settings) : logged);
@@ -248,12 +246,8 @@ public final class GroupSettings implements GroupFeature {
 
     private void seed(DataSettings settings, Map<String, String> document) {
         DataSettings.Seed seed = settings.seed(setup.group(), setup.members(), isNew);
-        Map<String, DataSetting> values = new TreeMap<>(seed.values());
-        if (!parts.isAtLevel4.getAsBoolean()) {
-            values.keySet().removeIf(key -> key.startsWith(TopicPolicy.KEY_PREFIX));
-        }
         StoredSettings initial =
-                new SettingsUpdate(new StoredSettings(values), Map.of())
+                new SettingsUpdate(new StoredSettings(seed.values()), Map.of())
                         .followOptions(document)
                         .finish(0, 0);
         StoredSettings next = updated(initial, settings);

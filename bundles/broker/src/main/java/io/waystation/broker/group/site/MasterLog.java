@@ -5,7 +5,6 @@ import io.waystation.spi.NodeId;
 import io.waystation.spi.Term;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
-import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.spi.env.NodeEnvironment;
 import io.waystation.spi.env.SerialExecutor;
 import io.waystation.spi.log.BatchRecord;
@@ -141,20 +140,10 @@ final class MasterLog implements MasterReplica {
 
     @Override
     public long epochId() {
-        while (epochId == 0 && hasLineage()) {
+        while (epochId == 0) {
             epochId = environment.random().nextLong();
         }
         return epochId;
-    }
-
-    /**
-     * Returns whether new records carry a lineage epoch id, which requires feature level 3 at both
-     * sites. If the log already has a lineage, both sites are known to have reached that level.
-     */
-    private boolean hasLineage() {
-        return !state.lineage().epochs().isEmpty()
-                || (environment.features().isEnabled(FeatureLevel.V3)
-                        && fence.peerSupports(FeatureLevel.V3));
     }
 
     @Override

@@ -7,7 +7,6 @@ import io.waystation.internal.site.SiteRole;
 import io.waystation.spi.Check;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
-import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.spi.env.NodeEnvironment;
 import io.waystation.spi.env.SerialExecutor;
 import io.waystation.spi.log.BatchRecord;
@@ -305,7 +304,6 @@ final class SiteCommands implements SiteAuthority {
         boolean isQueued =
                 post(() -> {
                     try {
-                        environment.features().require(FeatureLevel.V2, "A DR link");
                         command.accept(result);
                     } catch (WaystationException e) {
                         result.completeExceptionally(e);

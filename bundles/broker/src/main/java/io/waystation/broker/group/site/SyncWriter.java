@@ -67,18 +67,14 @@ final class SyncWriter {
     }
 
     void require(CompletableFuture<LogPoint> result) {
-        environment.features().require(FeatureLevel.V3, "A synchronous DR link");
-        if (!gate.fence().setup().hasPeer() || !gate.fence().peerSupports(FeatureLevel.V3)) {
+        if (!gate.fence().setup().hasPeer() || !gate.fence().peerSupports(FeatureLevel.BASE)) {
             throw new WaystationException(
-                    Category.RETRY,
-                    "A synchronous DR link needs a mirror site at feature level 3. Connect that"
-                            + " site, and finalize its upgrade");
+                    Category.RETRY, "A synchronous DR link needs a mirror site. Connect that site");
         }
         write(SyncEntry.REQUIRED, result);
     }
 
     void waive(CompletableFuture<LogPoint> result) {
-        environment.features().require(FeatureLevel.V3, "A synchronous DR link");
         write(SyncEntry.WAIVED, result);
     }
 

@@ -24,9 +24,8 @@ import java.util.function.Predicate;
 /**
  * The applied state of the pending (scheduled and half) messages. The state table indexes all of
  * them by due time and by position; only the earliest are kept in memory. A message stays at its
- * position, which its index row {@linkplain Pins pins}. Only below feature level 4 does the master
- * trim the log beyond it; applying such a trim copies the message into the table. Confined to the
- * group's executor.
+ * position, which its index row {@linkplain Pins pins}. An old record can trim the log beyond it;
+ * applying such a record copies the message into the table. Confined to the group's executor.
  */
 public final class PendingState {
     /** The position that {@link #scanHalves} returns at the end of its range. */
@@ -132,29 +131,14 @@ public final class PendingState {
         return copiedBytes;
     }
 
-    /**
-     * Returns how far the log can be trimmed towards the given position in one step. The step is
-     * limited by the size of the pending messages that must be copied to the state table.
-     *
-     * @param bytesMax the maximum number of bytes to copy in this trim, unless a single message is
-     *     larger
-     * @param quotaBytes the maximum total size of all copies
-     */
-    public long trimLimit(long position, long bytesMax, long quotaBytes) {
-        long[] limit = {position, 0};
+    /** Returns how far the log can be trimmed towards a position without a pending message. */
+    public long trimLimit(long position) {
+        long[] limit = {position};
         scanIndex(
                 copiedTo,
-                indexEntry -> {
-                    long at = indexEntry.due().position();
-                    boolean isFirst = limit[1] == 0;
-                    limit[1] += indexEntry.length();
-                    boolean exceedsLimit =
-                            (limit[1] > bytesMax && !isFirst)
-                                    || copiedBytes + limit[1] > quotaBytes;
-                    if (exceedsLimit) {
-                        limit[0] = Math.min(position, at);
-                    }
-                    return !exceedsLimit && at < position;
+                first -> {
+                    limit[0] = Math.min(position, first.due().position());
+                    return false;
                 });
         return limit[0];
     }

@@ -88,7 +88,7 @@ public final class UndeleteService implements UndeleteCommands, GroupFeature {
                 () ->
                         reply.done(
                                 new Listing(
-                                        parts.log.windowMs(),
+                                        Deletion.WINDOW_MS,
                                         families().values().stream().map(this::item).toList())),
                 reply);
     }

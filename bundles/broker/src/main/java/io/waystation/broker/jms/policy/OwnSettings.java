@@ -1,6 +1,5 @@
 package io.waystation.broker.jms.policy;
 
-import io.waystation.broker.jms.store.FeatureGate;
 import io.waystation.broker.jms.store.Row;
 import io.waystation.broker.jms.store.RowWriter;
 import io.waystation.wire.jms.JmsSetting;
@@ -49,12 +48,11 @@ public record OwnSettings(Map<JmsSetting, Object> values) {
     }
 
     /**
-     * Returns a copy with an operator's changes, of which an empty text removes a setting. Below
-     * feature level 3, so does the default value, because the row cannot tell the two apart.
+     * Returns a copy with an operator's changes, of which an empty text removes a setting.
      *
      * @param changes the values by setting key; other keys are ignored
      */
-    public OwnSettings with(Map<String, @Nullable Object> changes, FeatureGate gate) {
+    public OwnSettings with(Map<String, @Nullable Object> changes) {
         Map<JmsSetting, Object> changed = new EnumMap<>(JmsSetting.class);
         changed.putAll(values);
         for (JmsSetting setting : STORED) {
@@ -63,7 +61,7 @@ public record OwnSettings(Map<JmsSetting, Object> values) {
                 continue;
             }
             Object value = given.equals("") ? null : setting.parse(given);
-            if (value == null || (value.equals(setting.defaultValue()) && !gate.isOpen())) {
+            if (value == null) {
                 changed.remove(setting);
             } else {
                 changed.put(setting, value);

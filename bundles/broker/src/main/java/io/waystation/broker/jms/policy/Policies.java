@@ -1,6 +1,5 @@
 package io.waystation.broker.jms.policy;
 
-import io.waystation.broker.jms.store.FeatureGate;
 import io.waystation.broker.jms.store.Rows;
 import io.waystation.broker.jms.store.Table;
 import io.waystation.wire.CodedMessage;
@@ -31,7 +30,6 @@ public final class Policies {
     private static final long EXPIRED_BYTES_MAX = 1L << 30;
 
     private final Rows rows;
-    private final FeatureGate gate;
     private final NavigableMap<DestinationPattern, Stored> byPattern = new TreeMap<>();
     private long version;
 
@@ -46,9 +44,8 @@ public final class Policies {
     public record Effective(JmsSetting setting, Object value, String source, String pattern) {}
 
     /** Loads the policies from the stored rows. */
-    public Policies(Rows rows, FeatureGate gate) {
+    public Policies(Rows rows) {
         this.rows = rows;
-        this.gate = gate;
         rows.forEach(
                 Table.POLICY.key(),
                 row -> {
@@ -69,8 +66,6 @@ public final class Policies {
 
     /** Creates a policy, or replaces the one with the same pattern. */
     public void put(Policy policy) {
-        gate.require("A JMS policy");
-        requireLevel(policy);
         Stored replaced = byPattern.get(policy.pattern());
         if (replaced == null && byPattern.size() >= PolicyRules.POLICIES_MAX) {
             throw JmsError.LIMIT_EXCEEDED.exception(
@@ -81,24 +76,6 @@ public final class Policies {
         rows.put(Table.POLICY.key(id), policy.toRow());
         byPattern.put(policy.pattern(), new Stored(id, policy));
         version++;
-    }
-
-    /** A release cannot load a policy with a setting of a later feature level. */
-    private void requireLevel(Policy policy) {
-        for (JmsSetting setting : policy.values().keySet()) {
-            if (setting == JmsSetting.DUPLICATE_WINDOW_MS && !gate.isOpenForLevel5()) {
-                throw tooNew(policy, setting, 5);
-            }
-            if (setting.compareTo(JmsSetting.SLOW_SUBSCRIBER) >= 0 && !gate.isOpenForLevel4()) {
-                throw tooNew(policy, setting, 4);
-            }
-        }
-    }
-
-    private static RuntimeException tooNew(Policy policy, JmsSetting setting, int level) {
-        return JmsError.UNSUPPORTED.exception(
-                "Policy '%s' was not saved: %s requires feature level %d. Run 'waystation cluster finalize-upgrade' at every site."
-                        .formatted(policy.pattern(), setting.key(), level));
     }
 
     public void delete(String pattern) {

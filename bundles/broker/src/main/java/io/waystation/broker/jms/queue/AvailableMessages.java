@@ -18,7 +18,7 @@ import java.util.Objects;
 /**
  * Stores the messages that are ready for delivery, with the rows that index them. A new message
  * joins a {@linkplain Table#RUN run}. One that returns, was delayed or was moved has a {@linkplain
- * Table#AVAILABLE single row}, as every message has below feature level 6. Reads merge both forms.
+ * Table#AVAILABLE single row}. Reads merge both forms.
  */
 public final class AvailableMessages {
     private static final int PAGE_RUNS_MAX = 64;
@@ -92,8 +92,9 @@ public final class AvailableMessages {
 
     /** Adds a message that has arrived after all others of its subscription. */
     void append(Subscription subscription, QueuedMessage message) {
-        if (!message.isFresh()
-                || !runsOf(subscription, message.order()).append(message.order(), message)) {
+        if (message.isFresh()) {
+            runsOf(subscription, message.order()).append(message.order(), message);
+        } else {
             insert(subscription, message);
         }
     }

@@ -70,7 +70,7 @@ public final class Catalog {
     public Catalog(Rows rows, FeatureGate gate, BooleanSupplier createsOnFirstUse) {
         this.rows = rows;
         this.gate = gate;
-        policies = new Policies(rows, gate);
+        policies = new Policies(rows);
         sources = new TopicSources(rows);
         this.createsOnFirstUse = createsOnFirstUse;
         rows.forEach(Table.DESTINATION.key(), row -> register(Destination.read(row, policies)));
@@ -156,11 +156,10 @@ public final class Catalog {
     }
 
     private void setOrigin(Destination destination, Origin origin) {
-        byte[] key = Table.ORIGIN.key(destination.id());
         destination.origin = origin;
-        if (gate.isOpenForLevel4() || rows.get(key) != null) {
-            rows.put(key, new RowWriter().flag(origin == Origin.AUTOMATIC));
-        }
+        rows.put(
+                Table.ORIGIN.key(destination.id()),
+                new RowWriter().flag(origin == Origin.AUTOMATIC));
     }
 
     /** Returns how many more queues may be created. */

@@ -20,7 +20,7 @@ import java.util.Map;
  * @param origin the name of the destination that the message left
  * @param subscription the name of the subscription that it left, or empty
  * @param deliveries the number of failed deliveries at the origin
- * @param detail the text of a client that has rejected the message, or empty. Feature level 6
+ * @param detail the text of a client that has rejected the message, or empty
  */
 public record DeadLetter(
         String origin,
@@ -38,9 +38,9 @@ public record DeadLetter(
 
         /** The message exceeds a limit of the linked RocketMQ topic. */
         NOT_EXPORTABLE,
-        /** A client has rejected the message. Feature level 6. */
+        /** A client has rejected the message. */
         REJECTED,
-        /** A client has rejected the message because it had received it before. Feature level 6. */
+        /** A client has rejected the message because it had received it before. */
         DUPLICATE
     }
 

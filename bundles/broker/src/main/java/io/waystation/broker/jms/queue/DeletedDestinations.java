@@ -1,6 +1,5 @@
 package io.waystation.broker.jms.queue;
 
-import io.waystation.broker.group.format.Deletion;
 import io.waystation.broker.jms.store.Row;
 import io.waystation.broker.jms.store.RowWriter;
 import io.waystation.broker.jms.store.Rows;
@@ -66,11 +65,6 @@ public final class DeletedDestinations {
                 row -> register(DeletedDestination.read(catalog.holder(row.keyPart(0)), row)));
     }
 
-    /** Returns how long a deletion made now could be undone; 0 if it would be final. */
-    public long windowMs() {
-        return catalog.gate().isOpenForLevel4() ? Deletion.WINDOW_MS : 0;
-    }
-
     /** Returns the deletions whose holder's id is at least {@code id}, oldest first. */
     public Collection<DeletedDestination> from(long id) {
         return byId.tailMap(id).values();
@@ -78,7 +72,7 @@ public final class DeletedDestinations {
 
     /** Deletes a destination that has neither consumers nor, any longer, the given link. */
     public void delete(Destination destination, String link) {
-        if (windowMs() > 0 && !destination.address().isTemporary()) {
+        if (!destination.address().isTemporary()) {
             keep(destination, List.copyOf(destination.subscriptions), "", link);
         }
         catalog.delete(destination);
@@ -87,7 +81,7 @@ public final class DeletedDestinations {
     /** Deletes a subscription, or throws if it has consumers. */
     public void delete(Subscription subscription) {
         Destination topic = subscription.destination();
-        if (windowMs() > 0 && subscription.consumers == 0 && !topic.address().isTemporary()) {
+        if (subscription.consumers == 0 && !topic.address().isTemporary()) {
             keep(topic, List.of(subscription), subscription.spec().key().name(), "");
         } else {
             catalog.unsubscribe(subscription);

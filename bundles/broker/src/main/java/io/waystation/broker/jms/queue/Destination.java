@@ -58,7 +58,7 @@ public final class Destination {
         AUTOMATIC,
         /** An operator or a policy wants it. */
         DECLARED,
-        /** It is temporary, or was stored below feature level 4. */
+        /** It is temporary, or was stored without an origin. */
         UNKNOWN
     }
 

@@ -101,7 +101,7 @@ public final class DestinationSweeper {
         long expiryMs = subscription.destination().settings().subscriptionExpiryMs();
         if (expiryMs == 0 || subscription.consumers > 0 || subscription.delivering() > 0) {
             catalog.setOfflineSince(subscription, 0);
-        } else if (catalog.gate().isOpenForLevel4() && !isClockSuspect.getAsBoolean()) {
+        } else if (!isClockSuspect.getAsBoolean()) {
             if (subscription.offlineSinceMs == 0) {
                 catalog.setOfflineSince(subscription, store.clock().wallMs());
             } else if (hasBeenOfflineFor(subscription, expiryMs)) {

@@ -41,7 +41,7 @@ public final class IndexBackfill {
 
     /** Starts the next slice, unless one is in progress or nothing is left to do. */
     public void resume() {
-        if (index.progress() == null && store.catalog().gate().isOpen()) {
+        if (index.progress() == null) {
             index.advanceTo(new Progress(rows.nextId(), 0, 0));
         }
         Progress progress = index.progress();

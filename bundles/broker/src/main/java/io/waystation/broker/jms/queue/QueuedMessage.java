@@ -36,10 +36,10 @@ public record QueuedMessage(
     public static final long NO_GROUP = 0;
     public static final int PRIORITY_MAX = 9;
 
-    /** The flag of the index keys in the row's optional trailer (feature level 3). */
+    /** The flag of the index keys in the row's optional trailer. */
     private static final long HAS_KEYS = 1;
 
-    /** The flag of a dead-letter record in the row's optional trailer (feature level 3). */
+    /** The flag of a dead-letter record in the row's optional trailer. */
     private static final long HAS_DEAD_LETTER = 2;
 
     private static final int PRIORITY_SHIFT = 59;

@@ -399,10 +399,7 @@ public final class Queues {
             Subscription target,
             DeadLetter.Reason reason,
             String detail) {
-        DeadLetter cause =
-                catalog.gate().isOpen()
-                        ? DeadLetter.of(source, message, reason, detail, clock.wallMs())
-                        : null;
+        DeadLetter cause = DeadLetter.of(source, message, reason, detail, clock.wallMs());
         uncount(source, message);
         enqueue(target, message.moved(source.id(), cause), 0);
     }

@@ -291,7 +291,6 @@ public final class ClientRequests {
     }
 
     private void settle(ClientConnection connection, JmsFields request) {
-        requireLevel6();
         String name = request.get(JmsField.NAME);
         JmsOutcome outcome =
                 Arrays.stream(JmsOutcome.values())
@@ -307,22 +306,8 @@ public final class ClientRequests {
         deliveries.settle(connection, request.get(JmsField.DELIVERY_IDS), outcome, reason);
     }
 
-    private void requireLevel6() {
-        if (!store.packs().isEnabled()) {
-            throw JmsError.UNSUPPORTED.exception(
-                    "Queue protocols require feature level 6 at every site. Upgrade all nodes, then"
-                            + " run 'waystation cluster finalize-upgrade'.");
-        }
-    }
-
     private JmsFields connect(JmsRequest request) {
-        if (request.fields().has(JmsField.HOLDER)) {
-            requireLevel6();
-        }
         boolean isVendorSyntax = request.fields().is(JmsField.VENDOR_SYNTAX);
-        if (isVendorSyntax) {
-            store.catalog().gate().require(Consumers.VENDOR_SYNTAX);
-        }
         ClientConnection connection =
                 connections.connect(request.link(), request.caller(), request.fields());
         connection.consumers.values().forEach(QueueConsumer::revokeCredit);
@@ -334,9 +319,7 @@ public final class ClientRequests {
         return new JmsFields()
                 .with(JmsField.EPOCH, connection.epoch)
                 .with(JmsField.VENDOR_SYNTAX, isVendorSyntax ? true : null)
-                // From feature level 6 on, every master that may get a repeated batch knows the
-                // flag.
-                .with(JmsField.BATCH, store.packs().isEnabled() ? true : null)
+                .with(JmsField.BATCH, true)
                 .with(JmsField.NAME, resourceManager);
     }
 

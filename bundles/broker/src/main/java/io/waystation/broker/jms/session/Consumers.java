@@ -24,8 +24,6 @@ import java.util.function.Predicate;
 
 /** Opens and closes consumers, and applies the JMS rules for durable and shared subscriptions. */
 final class Consumers {
-    /** The name of the feature, for the error that asks to finalize an upgrade. */
-    static final String VENDOR_SYNTAX = "The JMS option vendorSyntax";
 
     private final QueueStore store;
     private final Catalog catalog;
@@ -93,9 +91,6 @@ final class Consumers {
         long number = request.get(JmsField.CONSUMER);
         if (number < 0) {
             throw JmsError.INVALID_REQUEST.exception("A consumer number must not be negative");
-        }
-        if (request.is(JmsField.VENDOR_SYNTAX) || request.is(JmsField.EXCLUSIVE)) {
-            catalog.gate().require(VENDOR_SYNTAX);
         }
         connection.latestUser = caller.user();
         if (connection.consumers.containsKey(number) || connection.queueSets.containsKey(number)) {

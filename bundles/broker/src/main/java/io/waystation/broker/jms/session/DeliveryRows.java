@@ -15,8 +15,7 @@ import java.util.List;
 
 /**
  * Stores who holds each delivery. A connection's delivery of a fresh message joins a {@linkplain
- * Table#DELIVERY_RANGE range}. Any other has a {@linkplain Table#DELIVERY single row}, as every
- * delivery has below feature level 6.
+ * Table#DELIVERY_RANGE range}. Any other has a {@linkplain Table#DELIVERY single row}.
  */
 final class DeliveryRows {
     /** One log entry must hold all ranges, because a transaction may change each of them. */
@@ -59,9 +58,8 @@ final class DeliveryRows {
 
     /** Stores the latest delivery. */
     void add(Delivery delivery, ClientConnection holder) {
-        if (packed < PACKED_MAX
-                && delivery.message().isFresh()
-                && ranges.append(delivery.id(), new Held(holder.number, delivery))) {
+        if (packed < PACKED_MAX && delivery.message().isFresh()) {
+            ranges.append(delivery.id(), new Held(holder.number, delivery));
             packed++;
         } else {
             rows.insert(Table.DELIVERY.key(delivery.id()), delivery.toRow(holder.number));

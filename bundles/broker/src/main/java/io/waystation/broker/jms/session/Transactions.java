@@ -3,7 +3,6 @@ package io.waystation.broker.jms.session;
 import io.waystation.broker.jms.queue.Limit;
 import io.waystation.broker.jms.queue.QueueStore;
 import io.waystation.broker.jms.session.Work.Size;
-import io.waystation.broker.jms.store.FeatureGate;
 import io.waystation.broker.jms.store.Row;
 import io.waystation.broker.jms.store.RowWriter;
 import io.waystation.broker.jms.store.Rows;
@@ -28,13 +27,11 @@ final class Transactions {
     private final Publisher publisher;
     private final FanOut fanOut;
     private final Deliveries deliveries;
-    private final FeatureGate gate;
     private long stagedSends;
     private long stagedWeight;
 
     Transactions(QueueStore store, Publisher publisher, FanOut fanOut, Deliveries deliveries) {
         this.rows = store.rows();
-        this.gate = store.catalog().gate();
         this.fanOut = fanOut;
         this.publisher = publisher;
         this.deliveries = deliveries;
@@ -48,7 +45,7 @@ final class Transactions {
 
     void reportLimits(ReplicaAlarms alarms) {
         Limit.STAGED.report(stagedSends, alarms);
-        stagedWeightLimit().report(stagedWeight + fanOut.copies(), alarms);
+        Limit.STAGED_COPIES.report(stagedWeight + fanOut.copies(), alarms);
     }
 
     void send(ClientConnection connection, Caller caller, JmsFields request) {
@@ -163,7 +160,7 @@ final class Transactions {
             boolean isStaged) {
         int sends = request.get(JmsField.MESSAGES, List.of()).size();
         Limit.TRANSACTION_SIZE.check(size.messages() + sends);
-        checkWeight(size.weight());
+        Limit.TRANSACTION_COPIES.check(size.weight());
         if (isStaged) {
             Limit.STAGED.check(stagedSends + sends);
         }
@@ -172,21 +169,11 @@ final class Transactions {
                 caller,
                 request,
                 weight -> {
-                    checkWeight(size.weight() + weight);
+                    Limit.TRANSACTION_COPIES.check(size.weight() + weight);
                     if (isStaged) {
-                        stagedWeightLimit().check(stagedWeight + fanOut.copies() + weight);
+                        Limit.STAGED_COPIES.check(stagedWeight + fanOut.copies() + weight);
                     }
                 });
-    }
-
-    /** Below feature level 4 there is no backlog, so all copies must fit in one log entry. */
-    private void checkWeight(long weight) {
-        boolean isDeferred = weight > Limit.TRANSACTION_SIZE.max() && gate.isOpenForLevel4();
-        (isDeferred ? Limit.TRANSACTION_COPIES : Limit.TRANSACTION_SIZE).check(weight);
-    }
-
-    private Limit stagedWeightLimit() {
-        return gate.isOpenForLevel4() ? Limit.STAGED_COPIES : Limit.STAGED;
     }
 
     private List<RoutedMessage> takeStaged(ClientConnection connection, @Nullable Long number) {

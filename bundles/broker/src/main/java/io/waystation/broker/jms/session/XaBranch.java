@@ -30,10 +30,10 @@ public final class XaBranch {
     long deadlineMs;
     State state = State.ACTIVE;
 
-    /** The other connections of gateways that have added work. Feature level 6. */
+    /** The other connections of gateways that have added work. */
     final Set<Long> joined = new TreeSet<>();
 
-    /** Whether the loss of a gateway's connection has rolled the branch back. Feature level 6. */
+    /** Whether the loss of a gateway's connection has rolled the branch back. */
     boolean mayBeReplayed;
 
     XaBranch(long id, String xid, long connection, String user, long startedAtMs) {

@@ -45,14 +45,8 @@ public final class PackedTable<T> {
         prefix = layout.prefix();
     }
 
-    /**
-     * Adds an item whose number exceeds all others. Returns false if the format has no packs yet,
-     * so that the caller must store a single row.
-     */
-    public boolean append(long number, T item) {
-        if (!packs.isEnabled()) {
-            return false;
-        }
+    /** Adds an item whose number exceeds all others. */
+    public void append(long number, T item) {
         if (open == null || !hasRoom(open)) {
             open = new Pack<>(this, number);
             cached.put(number, open);
@@ -60,7 +54,6 @@ public final class PackedTable<T> {
         open.append(number, item);
         packs.changed(open);
         gapEnd = Math.min(gapEnd, number);
-        return true;
     }
 
     /** Returns an item, or null if no pack has it. */
@@ -114,7 +107,7 @@ public final class PackedTable<T> {
         if (recent != null && number >= recent.first && number <= recent.last) {
             return recent;
         }
-        if (!packs.isEnabled() || (number >= gapStart && number < gapEnd)) {
+        if (number >= gapStart && number < gapEnd) {
             return null;
         }
         Map.Entry<Long, Pack<T>> before = cached.floorEntry(number);

@@ -17,7 +17,6 @@ public final class Packs {
     private static final int PACK_WEIGHT = 4;
 
     final Rows rows;
-    private final StateFormat format;
     private final List<Pack<?>> changed = new ArrayList<>();
 
     /** The saved packs, the least recently loaded or saved first. */
@@ -26,14 +25,8 @@ public final class Packs {
     private int cachedWeight;
     private boolean isSaveScheduled;
 
-    public Packs(Rows rows, StateFormat format) {
+    public Packs(Rows rows) {
         this.rows = rows;
-        this.format = format;
-    }
-
-    /** Returns whether new items are packed. Once true, it stays so. */
-    public boolean isEnabled() {
-        return format.hasPacks();
     }
 
     /** Brings the rows up to date with the packs, so that a scan finds every item. */

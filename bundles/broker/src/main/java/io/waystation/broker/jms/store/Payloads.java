@@ -7,7 +7,6 @@ import io.waystation.wire.jms.JmsError;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,17 +15,9 @@ import java.util.function.LongConsumer;
 /**
  * Stores message envelopes and body chunks in the log. Each payload is written once and is
  * reference-counted. Its id is the log position at which it was first written. It stays there,
- * unless it is {@linkplain #relocateBefore relocated} below feature level 4.
+ * unless an old {@link Table#RELOCATED} row names another position.
  */
 public final class Payloads {
-    private static final int RELOCATION_ROWS = 1024;
-    private static final int RELOCATION_BYTES = 4 << 20;
-
-    /**
-     * The minimum ratio of freed log bytes to copied bytes at which it is worthwhile to copy old
-     * payloads to the end of the log.
-     */
-    private static final int RELOCATION_GAIN = 4;
 
     /**
      * The approximate number of log bytes that a payload needs in addition to its data, for its
@@ -98,7 +89,9 @@ public final class Payloads {
     public long add(byte[] payload, int references, List<Long> chunks) {
         long id = append(payload);
         Stored stored = new Stored(id, id, payload.length, references, chunks);
-        if (!chunks.isEmpty() || !lists.append(id, stored)) {
+        if (chunks.isEmpty()) {
+            lists.append(id, stored);
+        } else {
             rows.insert(Table.PAYLOAD.key(id), stored.toRow());
         }
         addLiveBytes(payload.length + OVERHEAD_BYTES);
@@ -199,59 +192,6 @@ public final class Payloads {
      */
     public boolean isWorthReleasing() {
         return liveBytes >= log.bytesOnDisk() / NOTICEABLE_DIVISOR || log.isDiskFullFor(0);
-    }
-
-    /**
-     * Compacts the log by copying a batch of live payloads from before the given position to the
-     * end, so that retention can delete the old part. Nothing is copied unless this frees much more
-     * space than it writes. A part of the log that consists mostly of live payloads therefore stays
-     * in place. At feature level 4 nothing is copied, because the replicas reclaim the space around
-     * the payloads.
-     *
-     * @return whether anything was copied
-     */
-    public boolean relocateBefore(long position) {
-        if (log.isEverySiteAtLevel4()) {
-            return false;
-        }
-        List<Stored> slice = new ArrayList<>();
-        long bytes = 0;
-        long sliceEnd = position;
-        for (Row row : rows.first(Table.PAYLOAD.key(), RELOCATION_ROWS + 1)) {
-            Stored stored = Stored.read(row);
-            if (stored.position >= position
-                    || slice.size() == RELOCATION_ROWS
-                    || bytes >= RELOCATION_BYTES) {
-                sliceEnd = Math.min(position, stored.position);
-                break;
-            }
-            slice.add(stored);
-            bytes += stored.length + OVERHEAD_BYTES;
-        }
-        if (slice.isEmpty()) {
-            return false;
-        }
-        long start = slice.getFirst().position;
-        boolean isSliceSparse = bytes * RELOCATION_GAIN <= sliceEnd - start;
-        boolean isLogSparse = liveBytes * RELOCATION_GAIN <= log.appliedPosition() - start;
-        // If the disk is too full for compaction, copy this batch only if it is sparse itself, so
-        // that the log can be trimmed immediately afterwards.
-        boolean isWorthwhile = isSliceSparse || (isLogSparse && !log.isReserveFullFor(bytes));
-        return isWorthwhile && relocate(slice);
-    }
-
-    private boolean relocate(List<Stored> slice) {
-        for (Stored stored : slice) {
-            byte[] payload = readAt(stored.position);
-            if (payload == null) {
-                return false;
-            }
-            long position = append(payload);
-            rows.delete(Table.PAYLOAD.key(stored.position));
-            rows.insert(Table.PAYLOAD.key(position), stored.toRow());
-            rows.put(Table.RELOCATED.key(stored.id), new RowWriter().number(position));
-        }
-        return true;
     }
 
     private long append(byte[] payload) {

@@ -21,15 +21,12 @@ public enum Table {
     /** Key: no parts. Value: an upper bound of the ids in use. */
     ID_LIMIT('i'),
     /**
-     * Key: destination id. Value: kind, name, owning connection, four settings and, since feature
-     * level 3, a bit mask of those that are set on the destination itself.
+     * Key: destination id. Value: kind, name, owning connection, four settings and optionally a bit
+     * mask of those that are set on the destination itself.
      */
     DESTINATION('d'),
 
-    /**
-     * Key: the id of a permanent destination. Value: whether it may be deleted when idle. Feature
-     * level 4.
-     */
+    /** Key: the id of a permanent destination. Value: whether it may be deleted when idle. */
     ORIGIN('A'),
     /**
      * Key: subscription id. Value: destination, flags, client id, name, selector, owning
@@ -37,14 +34,14 @@ public enum Table {
      */
     SUBSCRIPTION('s'),
     /**
-     * Key: subscription id. Value: the subscription's message counters. From feature level 4, the
-     * number of dropped messages follows unless it is 0.
+     * Key: subscription id. Value: the subscription's message counters. The number of dropped
+     * messages follows unless it is 0.
      */
     COUNTERS('n'),
 
     /**
      * Key: the id of a durable subscription that can expire. Value: the time since which it has had
-     * no consumer. Feature level 4.
+     * no consumer.
      */
     OFFLINE('O'),
     /**
@@ -55,19 +52,19 @@ public enum Table {
 
     /**
      * The nameless destination of subscriptions that can be undeleted. Key and value are as in
-     * {@link #DESTINATION}. Feature level 4.
+     * {@link #DESTINATION}.
      */
     HOLDER('H'),
 
     /**
      * Key: holder id. Value: time of the deletion, name of the subscription if only that was
-     * deleted, linked topic, whether it is being undeleted. Feature level 4.
+     * deleted, linked topic, whether it is being undeleted.
      */
     UNDELETABLE('T'),
 
     /**
      * Key: subscription id. Value: the subscription that an undelete merged it into, which takes
-     * its retried dead letters. Feature level 4.
+     * its retried dead letters.
      */
     SUCCESSOR('M'),
     /**
@@ -98,39 +95,36 @@ public enum Table {
      */
     FAILURE('e'),
     /**
-     * Key: connection number, stream. Value: the token of its last successful send. Feature level
-     * 6. From release 2.0.0 on, the prefix, first and last number of each {@linkplain StreamTokens
-     * run} follow, which 1.2.0 ignores. It also never reads the rows beyond the last stream, which
-     * have the runs that streams have displaced.
+     * Key: connection number, stream. Value: the token of its last successful send. From release
+     * 2.0.0 on, the prefix, first and last number of each {@linkplain StreamTokens run} follow,
+     * which 1.2.0 ignores. It also never reads the rows beyond the last stream, which have the runs
+     * that streams have displaced.
      */
     STREAM_TOKEN('N'),
     /**
-     * Key: connection number, consumer number. Value: subscription id, selector. From feature level
-     * 3, these may follow: the exclusive rank, and the number of its {@link #QUEUE_SET} if it has
-     * one.
+     * Key: connection number, consumer number. Value: subscription id, selector. These may follow:
+     * the exclusive rank, and the number of its {@link #QUEUE_SET} if it has one.
      */
     CONSUMER('k'),
 
     /**
-     * A consumer of several queues, from feature level 3. Key: connection number, consumer number.
-     * Value: patterns, selector, whether it is exclusive.
+     * A consumer of several queues. Key: connection number, consumer number. Value: patterns,
+     * selector, whether it is exclusive.
      */
     QUEUE_SET('Q'),
 
-    /**
-     * From feature level 3. Key: subscription id. Value: the patterns of the topics that feed it.
-     */
+    /** Key: subscription id. Value: the patterns of the topics that feed it. */
     SOURCES('S'),
     /** Key: subscription id, sort order. Value: a message that is ready for delivery. */
     AVAILABLE('q'),
     /**
      * A {@linkplain PackedTable pack} of messages that are ready for delivery, of one priority and
-     * numbered by sort order. Key: subscription id, the last sort order. Feature level 6.
+     * numbered by sort order. Key: subscription id, the last sort order.
      */
     RUN('L'),
     /**
      * Key: a queue's subscription id, an index key without its six lowest bits, the first sort
-     * order of a {@link #RUN} that has a message with such a key. Value: empty. Feature level 6.
+     * order of a {@link #RUN} that has a message with such a key. Value: empty.
      */
     RUN_INDEX('J'),
     /** Key: subscription id, due time, sort order. Value: a delayed message. */
@@ -143,13 +137,13 @@ public enum Table {
 
     /**
      * Key: a queue's subscription id, the index key of a message id or correlation id, sort order.
-     * Value: empty. Indexes {@link #AVAILABLE}. Feature level 3.
+     * Value: empty. Indexes {@link #AVAILABLE}.
      */
     INDEX('I'),
 
     /**
      * Key: no parts. Value: the id at which {@link #INDEX} was enabled, and the subscription id and
-     * sort order up to which older messages have been added to it. Feature level 3.
+     * sort order up to which older messages have been added to it.
      */
     INDEX_PROGRESS('B'),
     /**
@@ -159,15 +153,15 @@ public enum Table {
     DELIVERY('a'),
     /**
      * A {@linkplain PackedTable pack} of first deliveries that connections hold, numbered by
-     * delivery id. Key: the last delivery id. Feature level 6.
+     * delivery id. Key: the last delivery id.
      */
     DELIVERY_RANGE('D'),
     /** Key: local transaction id. Value: connection number, the client's transaction number. */
     TRANSACTION('t'),
     /**
-     * Key: XA branch id. Value: Xid, connection number, user, start time, deadline, state and, from
-     * feature level 6, the numbers of any gateway connections that have joined, and whether a
-     * client may replay it.
+     * Key: XA branch id. Value: Xid, connection number, user, start time, deadline, state and
+     * optionally the numbers of any gateway connections that have joined, and whether a client may
+     * replay it.
      */
     BRANCH('y'),
     /**
@@ -178,8 +172,7 @@ public enum Table {
 
     /**
      * A send whose transaction has ended, and that its subscriptions still await. Key: sequence
-     * number, serial number, 1 if it is committed or else 0. Value: as in {@link #STAGED}. Feature
-     * level 4.
+     * number, serial number, 1 if it is committed or else 0. Value: as in {@link #STAGED}.
      */
     FAN_OUT('F'),
     /**
@@ -199,7 +192,6 @@ public enum Table {
     /**
      * A {@linkplain PackedTable pack} of payloads without chunks, numbered by log position, each
      * with its length and reference count. Key: the last position. The row pins their entries.
-     * Feature level 6.
      */
     PAYLOAD_LIST(Pins.JMS_PAYLOAD_LIST_TABLE),
     /** Key: no parts. Value: the approximate size of all payloads in the log, in bytes. */
@@ -219,26 +211,24 @@ public enum Table {
 
     /**
      * Key: policy id. Value: pattern, number of settings, and the key and value of each as text.
-     * Since feature level 3.
      */
     POLICY('P'),
 
     /**
      * The deduplication key of an uncommitted send. Key: its serial number. Value: destination id,
-     * the key's hash in two parts, the window. Feature level 5. Since release 1.2.0, a hash of the
-     * body follows, which 1.1.0 ignores.
+     * the key's hash in two parts, the window. Since release 1.2.0, a hash of the body follows,
+     * which 1.1.0 ignores.
      */
     UNCOMMITTED_KEY('U'),
 
     /**
      * Key: destination id, the hash of a deduplication key in two parts. Value: the times of the
-     * send and of the row's expiry. Feature level 5. Since release 1.2.0, an id and a hash of the
-     * body follow, which 1.1.0 ignores. The row whose hash is 0 voids the destination's rows with a
-     * lower id or none.
+     * send and of the row's expiry. Since release 1.2.0, an id and a hash of the body follow, which
+     * 1.1.0 ignores. The row whose hash is 0 voids the destination's rows with a lower id or none.
      */
     SENT_KEY('K'),
 
-    /** Key: expiry time, and the key of a {@link #SENT_KEY}. Value: empty. Feature level 5. */
+    /** Key: expiry time, and the key of a {@link #SENT_KEY}. Value: empty. */
     SENT_KEY_EXPIRY('E');
 
     private static final int PREFIX_LENGTH = 2;

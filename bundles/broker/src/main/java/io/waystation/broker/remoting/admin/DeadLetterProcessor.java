@@ -264,8 +264,8 @@ public final class DeadLetterProcessor {
             OBSOLETE.forEach(properties::remove);
             String target = Names.retryTopic(group);
             if (route == RedeliveryRoute.POP) {
-                target = context.popRetryTopic(group, origin);
-                // At feature level 1, POP delivers only the retries that have this property.
+                target = Names.popRetryTopicV2(group, origin);
+                // RocketMQ clients expect this property on a POP retry.
                 properties.put(
                         PropertyName.FIRST_POP_TIME, Long.toString(context.clock().wallMs()));
             }

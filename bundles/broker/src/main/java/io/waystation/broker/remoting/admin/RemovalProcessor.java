@@ -36,7 +36,8 @@ record RemovalProcessor(RemovalLog log) {
     /** A record is a row of its cause, messages, unread messages, both times and its origin. */
     private static Map<String, String> table(RemovalLog.Listing listing) {
         Map<String, String> table = new LinkedHashMap<>();
-        table.put("isRecording", Boolean.toString(listing.isRecording()));
+        // The management of 1.2.0 reads this field.
+        table.put("isRecording", "true");
         table.put("omitted", Integer.toString(listing.omitted()));
         for (int i = 0; i < listing.removals().size(); i++) {
             Removal removal = listing.removals().get(i);

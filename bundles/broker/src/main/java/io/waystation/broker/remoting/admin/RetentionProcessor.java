@@ -73,7 +73,7 @@ public final class RetentionProcessor {
             case "previewLimits" ->
                     control.previewLimits(limits(request), new Preview(channel, request));
             case "policies" -> policies.list(channel, request);
-            // A master of 1.0.0 refuses the plural actions, instead of changing only one policy.
+
             case "previewPolicy", "previewPolicies" -> policies.preview(channel, request);
             case "setPolicy", "setPolicies" -> policies.set(channel, request);
             case "previewPurge" -> policies.previewPurge(channel, request);

@@ -13,7 +13,6 @@ import io.waystation.broker.group.retention.Unread;
 import io.waystation.broker.limits.ClientCompatibility;
 import io.waystation.broker.remoting.BrokerContext;
 import io.waystation.broker.remoting.Refusals;
-import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.ResponseCode;
 import io.waystation.wire.WaystationRequestCode;
@@ -70,14 +69,13 @@ public final class SettingsProcessor {
         int attributes =
                 TopicAttributes.bits(
                         context.view().topic(header.topic()),
-                        TopicAttributes.parse(header.attributes()),
-                        context.features());
+                        TopicAttributes.parse(header.attributes()));
         TopicSettings topic =
                 new TopicSettings(
                         header.topic(),
                         0,
                         header.readQueueNums(),
-                        writeQueues(header.writeQueueNums()),
+                        header.writeQueueNums(),
                         checkedPermissions(header.topic(), header.perm()) | attributes,
                         header.topicSysFlag(),
                         header.order());
@@ -137,12 +135,9 @@ public final class SettingsProcessor {
                 topic,
                 0,
                 config.readQueueNums(),
-                writeQueues(config.writeQueueNums()),
+                config.writeQueueNums(),
                 checkedPermissions(topic, config.perm())
-                        | TopicAttributes.bits(
-                                context.view().topic(topic),
-                                config.attributes(),
-                                context.features()),
+                        | TopicAttributes.bits(context.view().topic(topic), config.attributes()),
                 0,
                 config.order());
     }
@@ -166,21 +161,6 @@ public final class SettingsProcessor {
                     "a list must have 1 to " + LIST_MAX + " entries");
         }
         return new CompletionBarrier(count, Refusals.responder(channel, request));
-    }
-
-    private int writeQueues(int requested) {
-        if (requested == 0) {
-            requireLevel3("A topic with 0 write queues");
-        }
-        return requested;
-    }
-
-    private void requireLevel3(String feature) {
-        if (!context.features().isEnabled(FeatureLevel.V3)) {
-            throw new WireException(
-                    ResponseCode.SYSTEM_ERROR,
-                    context.features().refusal(FeatureLevel.V3, feature));
-        }
     }
 
     public void deleteTopic(RemotingChannel channel, RemotingCommand request) {
@@ -269,9 +249,6 @@ public final class SettingsProcessor {
         String problem = RetryDelays.problem(requestedMs);
         if (problem != null) {
             throw new WireException(ResponseCode.INVALID_PARAMETER, problem);
-        }
-        if (!requestedMs.isEmpty()) {
-            requireLevel3("A group with retry delays");
         }
         return requestedMs;
     }

@@ -2,8 +2,6 @@ package io.waystation.broker.remoting.admin;
 
 import io.waystation.broker.group.format.Names;
 import io.waystation.broker.group.format.TopicSettings;
-import io.waystation.spi.cluster.ClusterFeatures;
-import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.wire.ResponseCode;
 import io.waystation.wire.WireException;
 import io.waystation.wire.body.TopicConfig;
@@ -65,8 +63,7 @@ final class TopicAttributes {
      * Applies attribute changes and returns the topic's new attribute bits. Attributes that the
      * changes do not name keep their values.
      */
-    static int bits(
-            @Nullable TopicSettings before, Map<String, String> changes, ClusterFeatures features) {
+    static int bits(@Nullable TopicSettings before, Map<String, String> changes) {
         int localFirst = before == null ? 0 : before.permissions() & TopicSettings.LOCAL_FIRST;
         int type = before == null ? 0 : before.permissions() & TopicSettings.MESSAGE_TYPE;
         int window = before == null ? 0 : before.permissions() & TopicSettings.DUPLICATE_WINDOW;
@@ -76,10 +73,9 @@ final class TopicAttributes {
                         localFirst =
                                 change.getValue().equals("true") ? TopicSettings.LOCAL_FIRST : 0;
                 case "-" + TopicConfig.LOCAL_FIRST -> localFirst = 0;
-                case "+" + MESSAGE_TYPE -> type = typeBits(change.getValue(), features);
+                case "+" + MESSAGE_TYPE -> type = typeBits(change.getValue());
                 case "-" + MESSAGE_TYPE -> type = 0;
-                case "+" + Deduplication.WINDOW_ATTRIBUTE ->
-                        window = windowBits(change.getValue(), features);
+                case "+" + Deduplication.WINDOW_ATTRIBUTE -> window = windowBits(change.getValue());
                 case "-" + Deduplication.WINDOW_ATTRIBUTE -> window = 0;
                 default -> checkImplied(change.getKey(), change.getValue());
             }
@@ -118,7 +114,7 @@ final class TopicAttributes {
         return topic.isLocalFirst() ? typed.with(TopicConfig.LOCAL_FIRST, "true") : typed;
     }
 
-    private static int windowBits(String text, ClusterFeatures features) {
+    private static int windowBits(String text) {
         int seconds = text.matches("\\d{1,5}") ? Integer.parseInt(text) : -1;
         if (seconds < 0 || seconds > Deduplication.WINDOW_SECONDS_MAX) {
             throw new WireException(
@@ -127,25 +123,15 @@ final class TopicAttributes {
                             + " must be a whole number from 0 to "
                             + Deduplication.WINDOW_SECONDS_MAX);
         }
-        if (seconds > 0 && !features.isEnabled(FeatureLevel.V5)) {
-            throw new WireException(
-                    ResponseCode.INVALID_PARAMETER,
-                    features.refusal(FeatureLevel.V5, "A duplicate window"));
-        }
         return Integer.expand(seconds, TopicSettings.DUPLICATE_WINDOW);
     }
 
-    private static int typeBits(String name, ClusterFeatures features) {
+    private static int typeBits(String name) {
         int type = TYPES.indexOf(name);
         if (type < 1) {
             throw new WireException(
                     ResponseCode.INVALID_PARAMETER,
                     MESSAGE_TYPE + " must be one of " + TYPES.subList(1, TYPES.size()));
-        }
-        if (name.equals(Priority.TOPIC_TYPE) && !features.isEnabled(FeatureLevel.V6)) {
-            throw new WireException(
-                    ResponseCode.INVALID_PARAMETER,
-                    features.refusal(FeatureLevel.V6, "A priority topic"));
         }
         return type << TYPE_SHIFT;
     }

@@ -160,8 +160,8 @@ final class PendingPop extends PopCommand {
     }
 
     /**
-     * Returns whether a message in a retry topic is a POP retry. At feature level 1, the name of a
-     * POP retry topic can collide with that of a push consumer group's retry topic. The topic may
+     * Returns whether a message in a retry topic is a POP retry. In the former format, the name of
+     * a POP retry topic can collide with that of a push consumer group's retry topic. The topic may
      * then contain that group's messages too.
      */
     @Override

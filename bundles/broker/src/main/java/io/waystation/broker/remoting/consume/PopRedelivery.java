@@ -140,8 +140,8 @@ public final class PopRedelivery {
                 : SendCommand.ANY_QUEUE;
     }
 
-    private String retryTopic(String group, String topic) {
-        return Names.isRetry(topic) ? topic : context.popRetryTopic(group, topic);
+    private static String retryTopic(String group, String topic) {
+        return Names.isRetry(topic) ? topic : Names.popRetryTopicV2(group, topic);
     }
 
     private int retriesMax(String group) {

@@ -269,8 +269,7 @@ public final class SendProcessor {
                         .reconsumed(header.reconsumeTimes())
                         .deliverAt(deliverAtMs)
                         .half(half);
-        // A pending message keeps the usual limit, because an earlier release may have to deliver
-        // it.
+        // A pending message keeps the usual limit on its keys.
         if (topic.equals(Names.TRACE_TOPIC) && half == null && deliverAtMs == DeliveryTime.NOW) {
             long[] keys = TraceKeys.hashes(scan.uniqueKey(), scan.keys());
             draft.keyed(keys, keys.length);

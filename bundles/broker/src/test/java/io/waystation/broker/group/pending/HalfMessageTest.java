@@ -9,14 +9,12 @@ import io.waystation.broker.group.GroupFixture;
 import io.waystation.broker.group.config.GroupSetup;
 import io.waystation.broker.group.format.MessageDraft;
 import io.waystation.broker.memory.MemoryGroupStore;
-import io.waystation.spi.cluster.FeatureLevel;
+import io.waystation.spi.log.EntryKind;
 import io.waystation.wire.message.StoredMessage;
 import io.waystation.wire.message.SysFlag;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -268,10 +266,8 @@ final class HalfMessageTest {
         assertEquals(List.of("m2"), group.bodies(DISCARDED_TOPIC, 0));
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void keepsHalfMessagesWhenLogIsTrimmed(boolean isCopied) {
-        group.environment.setFeatureLevel(isCopied ? FeatureLevel.V3 : FeatureLevel.V4);
+    @Test
+    void keepsHalfMessagesWhenLogIsTrimmed() {
         group.producers.add("P");
         long position = half("a").position();
         group.send("T", 0, "end");
@@ -279,11 +275,7 @@ final class HalfMessageTest {
         long end = group.store.status().appliedPosition();
         group.engine.retention().trim(end, group.completion("trim"));
         group.advanceMs(6_000);
-        assertEquals(
-                end,
-                isCopied
-                        ? group.store.status().trimmedPosition()
-                        : group.store.reclaimStatus().position());
+        assertEquals(end, group.store.reclaimStatus().position());
         assertEquals(1, group.checks.size());
         restart(group.store);
         end(position, true);
@@ -309,10 +301,11 @@ final class HalfMessageTest {
 
     @Test
     void aHalfMessageCannotBeCommittedOnceItsTopicIsFinallyDeleted() {
-        group.environment.setFeatureLevel(FeatureLevel.V3);
         long position = half("a").position();
         group.engine.topics().deleteTopic("T", group.completion("delete"));
         group.executor.run();
+        List.copyOf(group.engine.view().deletions().all().keySet())
+                .forEach(id -> group.commitEntry(EntryKind.DELETION, id));
         group.drainEvents();
         end(position, true);
         assertEquals(List.of("end refused TOPIC_UNKNOWN"), group.drainEvents());

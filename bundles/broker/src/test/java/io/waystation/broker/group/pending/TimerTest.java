@@ -13,7 +13,7 @@ import io.waystation.broker.group.format.TopicSettings;
 import io.waystation.broker.group.health.DiskUsage;
 import io.waystation.broker.memory.MemoryGroupStore;
 import io.waystation.spi.Term;
-import io.waystation.spi.cluster.FeatureLevel;
+import io.waystation.spi.log.EntryKind;
 import io.waystation.wire.message.StoredMessage;
 
 import org.junit.jupiter.api.BeforeEach;
@@ -293,32 +293,13 @@ final class TimerTest {
     }
 
     @Test
-    void keepsScheduledMessagesWhenLogIsTrimmed() {
-        group.environment.setFeatureLevel(FeatureLevel.V3);
-        for (int i = 0; i < 10; i++) {
-            sendIn(10_000 + i, "m" + i);
-        }
-        group.send("T", 0, "end");
-        group.executor.run();
-        long end = group.store.status().appliedPosition();
-        group.engine.retention().trim(end, group.completion("trim"));
-        group.executor.run();
-        assertEquals(end, group.store.status().trimmedPosition());
-        restart(group.store, group.environment.wallMs());
-        group.advanceMs(11_000);
-        assertEquals(10, group.bodies("T", 1).size());
-        assertNonePending();
-        assertEquals(0, copies(), "nothing is left behind");
-    }
+    void scheduledMessagesStayInPlaceBesideTheCopiesOfAnOldTrim() {
 
-    @Test
-    void scheduledMessagesStayInPlaceBesideTheCopiesOfLevel3() {
-        group.environment.setFeatureLevel(FeatureLevel.V3);
         sendIn(10_000, "copied");
-        trimAll();
-        group.environment.setFeatureLevel(FeatureLevel.V4);
-        String beyondQuota = "x".repeat(5_000);
-        sendIn(10_001, beyondQuota);
+        group.executor.run();
+        group.commitEntry(EntryKind.TRIM, group.store.status().appliedPosition());
+        String inPlace = "x".repeat(5_000);
+        sendIn(10_001, inPlace);
         group.send("T", 0, "deleted");
 
         long end = trimAll();
@@ -328,7 +309,7 @@ final class TimerTest {
         assertEquals(1, copies());
         restart(group.store, group.environment.wallMs());
         group.advanceMs(11_000);
-        assertEquals(List.of("copied", beyondQuota), group.bodies("T", 1));
+        assertEquals(List.of("copied", inPlace), group.bodies("T", 1));
         assertEquals(0, copies());
     }
 
@@ -338,34 +319,6 @@ final class TimerTest {
         group.engine.retention().trim(end, group.completion("trim"));
         group.executor.run();
         return end;
-    }
-
-    @Test
-    void limitsTrimByCopyQuota() {
-        group.environment.setFeatureLevel(FeatureLevel.V3);
-        String body = "x".repeat(1_500);
-        List<Long> positions = new ArrayList<>();
-        for (int i = 0; i < 4; i++) {
-            MessageDraft draft = dueIn(10_000, body);
-            group.send("T", 1, List.of(draft));
-            group.executor.run();
-            positions.add(draft.position());
-        }
-        group.drainEvents();
-        long end = group.store.status().appliedPosition();
-        group.engine.retention().trim(end, group.completion("trim"));
-        group.executor.run();
-        assertEquals(
-                positions.get(2), group.store.status().trimmedPosition(), "two fit into 4 KiB");
-        group.engine.retention().trim(end, group.completion("trim"));
-        group.executor.run();
-        assertEquals(List.of("trim done", "trim held", "trim done"), group.drainEvents());
-        group.advanceMs(10_000);
-        assertEquals(4, group.bodies("T", 1).size());
-        group.engine.retention().trim(end, group.completion("trim"));
-        group.executor.run();
-        assertEquals(end, group.store.status().trimmedPosition());
-        assertEquals(0, copies());
     }
 
     @Test

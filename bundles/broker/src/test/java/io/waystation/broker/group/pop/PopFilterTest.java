@@ -37,7 +37,7 @@ final class PopFilterTest extends PopFixture {
     @Test
     void filtersNeedFeatureLevel7() {
         assertTrue(group.engine.pops().storesFilters());
-        group.environment.setFeatureLevel(FeatureLevel.V6);
+        group.environment.setFeatureLevel(FeatureLevel.BASE);
         assertFalse(group.engine.pops().storesFilters());
     }
 

@@ -6,7 +6,6 @@ import io.waystation.broker.group.format.PopCodec;
 import io.waystation.broker.group.format.PopDelivery;
 import io.waystation.broker.group.format.PopHolder;
 import io.waystation.broker.group.format.QueueKey;
-import io.waystation.spi.cluster.FeatureLevel;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
@@ -75,15 +74,6 @@ final class PopHoldersTest extends PopFixture {
         assertEquals(0, offset());
         runFor(50, HOLDER.client());
         assertEquals(2, offset());
-    }
-
-    @Test
-    void noHolderIsStoredBeforeFeatureLevel4() {
-        group.environment.setFeatureLevel(FeatureLevel.V3);
-        hold(ORDERED);
-        confirm(HOLDER.response());
-        runFor(31, HOLDER.client());
-        assertEquals(2, pop(ORDERED).bodies.size());
     }
 
     @Test

@@ -14,7 +14,6 @@ import io.waystation.broker.group.metadata.StateLimits;
 import io.waystation.broker.memory.MemoryGroupStore;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.alarm.ReplicaAlarm;
-import io.waystation.spi.cluster.FeatureLevel;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
@@ -246,22 +245,6 @@ final class ReaderSyncTest {
         RemovalLog.Listing listing =
                 second.result(reply -> second.engine.removals().list("T", reply));
         assertEquals(10, listing.removals().getFirst().unread());
-    }
-
-    @Test
-    void belowLevelSixNothingIsStored() {
-        List.of(first, second).forEach(each -> each.environment.setFeatureLevel(FeatureLevel.V5));
-        send(first, 1);
-        commit(first, "g", 1);
-        send(second, 1);
-        advanceMs(5_000);
-        assertEquals(0, offset(second, "g"));
-        assertFalse(StateKeys.exists(second.store.state(), StateKeys.LISTED_TOPIC));
-
-        second.environment.setFeatureLevel(FeatureLevel.V6);
-        advanceMs(MINUTE_MS);
-        assertTrue(StateKeys.exists(second.store.state(), StateKeys.READER));
-        assertEquals(List.of(), waitingTopics());
     }
 
     @Test

@@ -8,7 +8,6 @@ import io.waystation.broker.group.format.Names;
 import io.waystation.broker.group.format.ReclaimEntry;
 import io.waystation.broker.group.metadata.RemovalLog;
 import io.waystation.broker.memory.MemoryGroupStore;
-import io.waystation.spi.cluster.FeatureLevel;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -144,16 +143,6 @@ final class DefaultAgeTest extends RetentionFixture {
 
         assertEquals(List.of(0), afterHours(73, "T"));
         assertEquals(0, ReclaimEntry.wantedPosition(group.store.state()));
-    }
-
-    @Test
-    void aGroupThatCannotReclaimTrimsUpToTheFirstUnreadMessage() {
-        group.environment.setFeatureLevel(FeatureLevel.V3);
-        send("T", "later");
-        consume("g", "T", 4);
-        consume("g", "later", 10);
-
-        assertEquals(List.of(6, 10), afterHours(73, "T", "later"));
     }
 
     private void start(Map<String, String> settings) {

@@ -13,7 +13,6 @@ import io.waystation.broker.group.pop.PopProbe;
 import io.waystation.broker.memory.MemoryGroupStore;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.alarm.ReplicaAlarm;
-import io.waystation.spi.cluster.FeatureLevel;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -75,18 +74,6 @@ final class DiskPressureTest extends RetentionFixture {
         consume("g", "T", 50);
         fillTo(86);
         assertEquals(List.of(2_000, 0), List.of(remaining("backlog"), remaining("T")));
-    }
-
-    @Test
-    void anOlderFeatureLevelStopsAtTheFirstUnreadMessage() {
-        start(0, DEFAULT);
-        group.environment.setFeatureLevel(FeatureLevel.V3);
-        send("A", 1);
-        send("T", 200);
-        consume("g", "T", 200);
-        fillTo(86);
-        assertEquals(200, remaining("T"));
-        assertEquals(0, group.store.reclaimStatus().position());
     }
 
     @ParameterizedTest

@@ -14,7 +14,6 @@ import io.waystation.broker.group.pop.PopProbe;
 import io.waystation.broker.memory.MemoryGroupStore;
 import io.waystation.internal.settings.data.TopicPolicy;
 import io.waystation.spi.alarm.ReplicaAlarm;
-import io.waystation.spi.cluster.FeatureLevel;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -264,18 +263,6 @@ final class TopicRetentionTest extends RetentionFixture {
         assertEquals(List.of(1, 5), after(0, "T", "other"));
         assertEquals(List.of(5L), pop(32).receipts().stream().map(PopReceipt::offset).toList());
         assertEquals(5, group.engine.retention().unreadDeleted());
-    }
-
-    @Test
-    void policiesAndPurgesNeedLevel4() {
-        group.environment.setFeatureLevel(FeatureLevel.V3);
-        send(1, "T");
-        group.drainEvents();
-        commands()
-                .set(List.of(TopicPolicy.parse("T", "age=1h")), 1, "ann", group.completion("set"));
-        commands().purge("T", Long.MAX_VALUE, "ann", group.reply("purge"));
-        group.executor.run();
-        assertEquals(List.of("set refused INVALID", "purge refused INVALID"), group.drainEvents());
     }
 
     @Test

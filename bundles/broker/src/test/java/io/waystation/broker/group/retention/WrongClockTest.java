@@ -2,16 +2,13 @@ package io.waystation.broker.group.retention;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.waystation.broker.group.GroupFixture;
 import io.waystation.broker.group.config.GroupSetup;
 import io.waystation.broker.group.format.MessageDraft;
 import io.waystation.broker.group.format.Names;
-import io.waystation.broker.group.format.RetentionCheckpoint;
 import io.waystation.broker.memory.MemoryGroupStore;
-import io.waystation.spi.cluster.FeatureLevel;
 
 import org.junit.jupiter.api.Test;
 
@@ -106,25 +103,6 @@ final class WrongClockTest {
         restart(1_000);
         group.advanceMs(10_000);
         assertEquals(List.of("new"), group.bodies("T", 0));
-    }
-
-    @Test
-    void pausesWithoutNewEntriesBeforeAnUpgradeIsFinalized() {
-        send(GroupFixture.draft("a", ""));
-        restart(FOUR_DAYS_MS);
-        group.environment.setFeatureLevel(FeatureLevel.V1);
-        group.send("T", 1, "stamps the log with the new time");
-        group.advanceMs(2_000);
-        restart(1_000);
-        group.environment.setFeatureLevel(FeatureLevel.V1);
-        run(HOUR_MS);
-        assertEquals(List.of("a"), group.bodies("T", 0));
-
-        group.engine.retention().resume(group.completion("resume"));
-        group.advanceMs(10_000);
-        assertEquals(List.of(), group.bodies("T", 0));
-        assertEquals(1, group.engine.retention().unreadDeleted());
-        assertNull(RetentionCheckpoint.read(group.store.state()));
     }
 
     @Test

@@ -17,7 +17,6 @@ import io.waystation.internal.settings.data.TopicPolicy;
 import io.waystation.internal.store.BackupSettings;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
-import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.spi.replication.GroupOptions;
 
 import org.junit.jupiter.api.Test;
@@ -83,25 +82,24 @@ final class GroupSettingsTest {
         return new DataSetting(value, version, "ann", isRequested);
     }
 
-    private void open(MemoryGroupStore store, FeatureLevel level) {
+    private void open(MemoryGroupStore store) {
         group = new GroupFixture(store, true, Retention.FOREVER);
-        group.environment.setFeatureLevel(level);
         group.engine.settings().follow(node, () -> {});
     }
 
-    private void start(MemoryGroupStore store, FeatureLevel level) {
-        open(store, level);
+    private void start(MemoryGroupStore store) {
+        open(store);
         group = group.started();
     }
 
-    private void startWithAMessage(FeatureLevel level) {
-        start(new MemoryGroupStore(), level);
+    private void startWithAMessage() {
+        start(new MemoryGroupStore());
         send("old");
     }
 
     private void failOverToANodeWith(String hours) {
         node = new Proposals(hours);
-        start(group.store.withLogOnly(), FeatureLevel.V4);
+        start(group.store.withLogOnly());
     }
 
     private void send(String body) {
@@ -126,7 +124,7 @@ final class GroupSettingsTest {
 
     @Test
     void theNextMasterFollowsTheLogAndNotItsFile() {
-        startWithAMessage(FeatureLevel.V4);
+        startWithAMessage();
         failOverToANodeWith("1");
         assertEquals(List.of("old"), bodiesAfter(2 * HOUR_MS));
         assertEquals(List.of(), bodiesAfter(2 * HOUR_MS));
@@ -134,7 +132,7 @@ final class GroupSettingsTest {
 
     @Test
     void aRequestedLimitDeletesAndAnOlderChangeIsIgnored() {
-        startWithAMessage(FeatureLevel.V4);
+        startWithAMessage();
         change(HOURS, setting("1", 2, true));
         change(HOURS, setting("9", 1, true));
         assertEquals(List.of(), bodiesAfter(2 * HOUR_MS));
@@ -142,7 +140,7 @@ final class GroupSettingsTest {
 
     @Test
     void anUnrequestedLimitWaitsAcrossAFailoverAndOtherRequests() {
-        startWithAMessage(FeatureLevel.V4);
+        startWithAMessage();
         change(HOURS, setting("1", 1, false));
         change(BYTES, setting("1000000000", 2, true));
         failOverToANodeWith("1");
@@ -156,7 +154,7 @@ final class GroupSettingsTest {
 
     @Test
     void heldMessagesStillExpireByTheirFormerLimit() {
-        startWithAMessage(FeatureLevel.V4);
+        startWithAMessage();
         change(BYTES, setting("1", 1, false));
         assertEquals(List.of("old"), bodiesAfter(2 * HOUR_MS));
         assertEquals(List.of(), bodiesAfter(2 * HOUR_MS));
@@ -164,31 +162,28 @@ final class GroupSettingsTest {
 
     @Test
     void laterMessagesFollowAnUnrequestedLimit() {
-        start(new MemoryGroupStore(), FeatureLevel.V4);
+        start(new MemoryGroupStore());
         change(HOURS, setting("1", 1, false));
         send("new");
         assertEquals(List.of(), bodiesAfter(2 * HOUR_MS));
     }
 
     @Test
-    void anUpgradedGroupWaitsForAllNodesAndWritesNoNewFormat() {
+    void anUpgradedGroupWaitsForAllNodes() {
         node.isComplete = false;
-        startWithAMessage(FeatureLevel.V3);
+        startWithAMessage();
         assertEquals(List.of("old"), bodiesAfter(4 * HOUR_MS));
         assertTrue(isHeld());
 
         node.isComplete = true;
         assertEquals(List.of(), bodiesAfter(20_000));
-        assertEquals(Map.of(), group.engine.settings().report().stored());
 
-        group.environment.setFeatureLevel(FeatureLevel.V4);
-        group.advanceMs(1_000);
         assertEquals("3", group.engine.settings().report().stored().get(HOURS).value());
     }
 
     @Test
     void aLowerPolicyFromAnotherGroupWaitsAcrossAFailover() {
-        startWithAMessage(FeatureLevel.V4);
+        startWithAMessage();
         change("policy.*", setting("age=5min", 1, false));
         failOverToANodeWith("3");
         change("policy.T", setting("age=10min", 2, false));
@@ -202,7 +197,7 @@ final class GroupSettingsTest {
 
     @Test
     void aHigherPolicyNeedsNoConfirmationButItsDeletionDoes() {
-        startWithAMessage(FeatureLevel.V4);
+        startWithAMessage();
         change("policy.T", setting("age=9h", 1, false));
         assertTrue(group.engine.settings().policies().isConfirmed());
         change("policy.T", setting("", 2, false));
@@ -212,7 +207,7 @@ final class GroupSettingsTest {
 
     @Test
     void aDefaultPolicyNeverShortensTheGroupsAge() {
-        startWithAMessage(FeatureLevel.V4);
+        startWithAMessage();
         group.engine
                 .retention()
                 .policies()
@@ -245,14 +240,14 @@ final class GroupSettingsTest {
     void aRestoredGroupKeepsItsOptionsUntilTheyAreImported(@TempDir Path data) throws IOException {
         String option = GroupOptions.RETENTION_HOURS;
         node.hasController = true;
-        open(new MemoryGroupStore(), FeatureLevel.V4);
+        open(new MemoryGroupStore());
         StubController.start(group).decide(1, Map.of(option, "720"));
         group.advanceMs(1_000);
         Map<String, DataSetting> backedUp = group.engine.settings().report().stored();
         assertEquals("720", backedUp.get(option).value());
 
         Path pending = Files.createFile(data.resolve(BackupSettings.PENDING));
-        open(group.store.withLogOnly(), FeatureLevel.V4);
+        open(group.store.withLogOnly());
         RestoredStore.holdRetention(
                 group.engine.trimHolds(), group.engine.settings(), data.resolve("groups/g1"));
         StubController controller = StubController.start(group);
@@ -270,7 +265,7 @@ final class GroupSettingsTest {
     void theRecordedDefaultsOfEarlierReleasesDeleteNothingUnread() {
         node = new Proposals(new DataSetting("72", 0, "default", false));
         node.changes.put("policy.%DLQ%*", new DataSetting("age=14d", 0, "default", true));
-        startWithAMessage(FeatureLevel.V4);
+        startWithAMessage();
         group.send("%DLQ%g", 0, "dead");
         group.advanceMs(1_000);
         failOverToANodeWith("1");
@@ -284,7 +279,7 @@ final class GroupSettingsTest {
     @Test
     void anAgeThatEqualsTheDefaultStillDeletesUnreadMessages() {
         node = new Proposals("72");
-        startWithAMessage(FeatureLevel.V4);
+        startWithAMessage();
         failOverToANodeWith("");
 
         group.environment.advanceMs(73 * HOUR_MS);
@@ -294,7 +289,7 @@ final class GroupSettingsTest {
     @Test
     void anUnrequestedAgeSparesWhatTheDefaultHasKept() {
         node = new Proposals("");
-        startWithAMessage(FeatureLevel.V4);
+        startWithAMessage();
         change(HOURS, setting("100", 1, false));
 
         group.environment.advanceMs(1_000 * HOUR_MS);
@@ -305,7 +300,7 @@ final class GroupSettingsTest {
     @Test
     void anUnrequestedReturnToTheDefaultSparesABroadcastTopic() {
         node = new Proposals("720");
-        startWithAMessage(FeatureLevel.V4);
+        startWithAMessage();
         group.broadcastTopics.add("T");
         change(HOURS, setting("", 1, false));
         change(BYTES, setting("1000000000", 2, true));

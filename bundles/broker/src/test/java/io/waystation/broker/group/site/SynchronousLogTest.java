@@ -29,7 +29,7 @@ final class SynchronousLogTest extends PopFixture {
     @BeforeEach
     void link() {
         site().fence().configure(PAIRED);
-        authority().observeFeatureLevel(3);
+        authority().observeFeatureLevel(FeatureLevel.LATEST.number());
         done(authority().assign("a", done(authority().pause(1_000))));
         sendToOneQueue("old");
         done(authority().requireMirror(1));
@@ -294,19 +294,17 @@ final class SynchronousLogTest extends PopFixture {
     }
 
     @Test
-    void requiresFeatureLevelThreeAtBothSites() {
+    void requiresAMirrorThatIsNotRefused() {
         waive();
-        authority().observeFeatureLevel(2);
-        assertRequireFails();
-        authority().observeFeatureLevel(3);
-        group.environment.setFeatureLevel(FeatureLevel.V2);
+        authority().observeFeatureLevel(FeatureLevel.BASE.number() - 1);
         assertRequireFails();
     }
 
     private void assertRequireFails() {
         CompletableFuture<LogPoint> result = authority().requireMirror(1);
         group.executor.run();
-        assertTrue(String.valueOf(result.exceptionNow().getMessage()).contains("level 3"));
+        assertTrue(
+                String.valueOf(result.exceptionNow().getMessage()).contains("needs a mirror site"));
         assertEquals(-1, site().state().synchronousFrom());
     }
 

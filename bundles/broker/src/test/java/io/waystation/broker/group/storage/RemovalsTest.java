@@ -1,13 +1,11 @@
 package io.waystation.broker.group.storage;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.waystation.broker.group.format.Removal;
 import io.waystation.broker.group.format.RemovalCause;
 import io.waystation.broker.group.metadata.RemovalLog;
 import io.waystation.internal.store.StateChanges;
-import io.waystation.spi.cluster.FeatureLevel;
 
 import org.junit.jupiter.api.Test;
 
@@ -88,15 +86,6 @@ final class RemovalsTest extends StorageFixture {
         group.environment.advanceMs(Duration.ofDays(1).toMillis());
         group.advanceMs(120_000);
         assertEquals(List.of(), records());
-    }
-
-    @Test
-    void areNotWrittenBelowLevelFive() {
-        group.environment.setFeatureLevel(FeatureLevel.V4);
-        store("T", 1);
-        purge("ann");
-        assertEquals(List.of(), records());
-        assertFalse(listing().isRecording());
     }
 
     @Test

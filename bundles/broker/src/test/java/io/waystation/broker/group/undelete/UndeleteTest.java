@@ -14,7 +14,6 @@ import io.waystation.broker.group.health.DiskUsage;
 import io.waystation.broker.group.pop.PopFixture;
 import io.waystation.broker.group.state.DeletionState;
 import io.waystation.broker.memory.MemoryGroupStore;
-import io.waystation.spi.cluster.FeatureLevel;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -213,16 +212,6 @@ final class UndeleteTest extends PopFixture {
         }
         group.advanceMs(1_000);
         assertEquals("g1", deletions().all().firstEntry().getValue().subject().name());
-    }
-
-    @Test
-    void writesNoDeletionBelowLevel4() {
-        group.environment.setFeatureLevel(FeatureLevel.V3);
-        sendToOneQueue("a");
-        commit("g", 1);
-        group.engine.topics().deleteGroup("g", true, group.completion(""));
-        delete("T");
-        assertEquals(Map.of(), deletions().all());
     }
 
     @Test

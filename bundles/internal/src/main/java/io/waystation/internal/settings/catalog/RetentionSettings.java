@@ -51,9 +51,7 @@ final class RetentionSettings {
                             "broker.retention.pendingBytes",
                             new Whole(0, Long.MAX_VALUE),
                             4 * GIB,
-                            "Quota for the copies of scheduled and half messages that retention"
-                                    + " makes below feature level 4. When it is exhausted, deletion"
-                                    + " stops and the node logs the reason."));
+                            "Has no effect, because scheduled and half messages stay in place."));
 
     private RetentionSettings() {}
 }

@@ -29,7 +29,7 @@ public record NodePort(String node, String protocol, State state, String address
                     case LISTENING -> State.LISTENING;
                     case STARTING -> State.STARTING;
                     case DISABLED -> State.DISABLED;
-                    case NOT_FINALIZED -> State.NOT_FINALIZED;
+
                     case ISOLATED -> State.ISOLATED;
                     case FAILED -> State.FAILED;
                 };

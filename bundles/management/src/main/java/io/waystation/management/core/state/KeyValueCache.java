@@ -267,7 +267,7 @@ public final class KeyValueCache implements AutoCloseable {
 
     private Function<SecretView, Map<String, String>> encrypting(
             Function<KeyValues, Map<String, String>> work, boolean isShared) {
-        return seen -> cipher.encrypt(seen, work.apply(seen.plain()), features.level(), isShared);
+        return seen -> cipher.encrypt(seen, work.apply(seen.plain()), isShared);
     }
 
     private void change(
@@ -338,8 +338,7 @@ public final class KeyValueCache implements AutoCloseable {
         if (seenRevision != current.revision()) {
             return false;
         }
-        ChangeKeyValues command =
-                current.command(ThreadLocalRandom.current().nextLong(), changes, features);
+        ChangeKeyValues command = current.command(ThreadLocalRandom.current().nextLong(), changes);
         Text exceeded = current.exceededLimit(command);
         if (!exceeded.isEmpty()) {
             throw new ManagementException(Reason.INVALID, exceeded);

@@ -8,7 +8,6 @@ import io.waystation.internal.secret.SecretsKey;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.spi.WaystationException;
-import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.spi.text.Text;
 
 import org.jspecify.annotations.Nullable;
@@ -210,15 +209,13 @@ public final class SecretCipher {
      * A new secret removes the {@linkplain SecretFeature#marker marker} of its feature.
      *
      * @param seen the view from which the changes were computed
-     * @param level decides whether long documents are stored whole
      * @param isShared whether the changes go to the controller
      * @throws ManagementException FAILED if they affect a secret while the view is locked, or if a
      *     new key cannot be stored; INVALID if a secret is too long
      */
     public Map<String, String> encrypt(
-            SecretView seen, Map<String, String> documents, FeatureLevel level, boolean isShared) {
-        Map<String, String> changes =
-                DocumentParts.changes(seen.stored().values(), documents, level);
+            SecretView seen, Map<String, String> documents, boolean isShared) {
+        Map<String, String> changes = DocumentParts.changes(seen.stored().values(), documents);
         List<String> secrets = changes.keySet().stream().filter(SecretEntries::isSecret).toList();
         if (!secrets.isEmpty() && seen.isLocked()) {
             throw new ManagementException(Reason.FAILED, LOCKED);

@@ -198,17 +198,8 @@ public final class LayoutReader {
                     Health.UNREACHABLE,
                     isEligible);
         }
-        // A node that supports only feature level 1 cannot respond to probes. Treat it as up,
-        // with the default roles of that release.
-        boolean isFirstRelease =
-                upgrade.status(Set.of()).nodes().stream()
-                        .anyMatch(node -> node.node().equals(id) && node.supportedLevel() == 1);
-        return new Member(
-                id,
-                "",
-                List.of("nameserver", "broker"),
-                isFirstRelease ? Health.UP : Health.UNREACHABLE,
-                false);
+
+        return new Member(id, "", List.of("nameserver", "broker"), Health.UNREACHABLE, false);
     }
 
     private static GroupLayout standalone(BrokerGroup group) {

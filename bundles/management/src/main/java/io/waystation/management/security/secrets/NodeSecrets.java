@@ -139,9 +139,7 @@ public final class NodeSecrets implements CipherSource, NodeAlarmSource {
         Map<String, String> due = maintain(view);
         if (!due.isEmpty()) {
             boolean _ =
-                    controller.change(
-                            view.stored().revision(),
-                            cipher.encrypt(view, due, features.level(), true));
+                    controller.change(view.stored().revision(), cipher.encrypt(view, due, true));
         }
     }
 

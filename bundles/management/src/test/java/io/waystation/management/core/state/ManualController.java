@@ -75,9 +75,7 @@ public final class ManualController implements KeyValueCache.Source {
     @Override
     public synchronized boolean change(long seenRevision, Map<String, String> changes) {
         ControllerState.Outcome outcome =
-                read().apply(
-                                new ChangeKeyValues(
-                                        ++request, seenRevision, changes, FeatureLevel.LATEST));
+                read().apply(new ChangeKeyValues(++request, seenRevision, changes));
         state = outcome.state();
         return outcome.verdict() == Verdict.CONFIRMED;
     }

@@ -15,7 +15,6 @@ import io.waystation.management.ManagementException;
 import io.waystation.management.core.state.SecretCipher;
 import io.waystation.management.core.state.SecretView;
 import io.waystation.management.core.state.Setting;
-import io.waystation.spi.cluster.FeatureLevel;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -85,8 +84,7 @@ final class LockedNodeMailTest implements SecretCipher.Peers {
 
     /** Stores the settings under one node's key, and reads them on a node that has none. */
     private SecretView locked() throws IOException {
-        Map<String, String> stored =
-                cipher("a").encrypt(SecretView.EMPTY, settings, FeatureLevel.LATEST, false);
+        Map<String, String> stored = cipher("a").encrypt(SecretView.EMPTY, settings, false);
         SecretView view = cipher("b").reader(() -> {}).open(new KeyValues(1, stored, List.of()));
         assertTrue(view.isLocked());
         return view;

@@ -44,8 +44,7 @@ final class ClientUserChangesTest {
     }
 
     private void write(Map<String, String> changes) {
-        KeyValues.Result written =
-                shared.apply(shared.command(shared.revision() + 1, changes, features));
+        KeyValues.Result written = shared.apply(shared.command(shared.revision() + 1, changes));
         assertEquals(Verdict.CONFIRMED, written.verdict());
         shared = written.keyValues();
     }

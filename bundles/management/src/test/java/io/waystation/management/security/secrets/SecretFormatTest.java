@@ -14,8 +14,6 @@ import io.waystation.management.core.state.SecretEntries;
 import io.waystation.management.core.state.SecretView;
 import io.waystation.management.core.state.Setting;
 import io.waystation.management.core.state.ValueFile;
-import io.waystation.spi.cluster.ClusterFeatures;
-import io.waystation.spi.cluster.FeatureLevel;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -93,10 +91,7 @@ final class SecretFormatTest implements SecretCipher.Peers {
             Map<String, String> change =
                     Map.of(SecretEntries.PREVIOUS_KEYS, PreviousKeys.after(open(), key, next));
             KeyValues values = open().stored();
-            assertEquals(
-                    "",
-                    values.exceededLimit(values.command(i, change, ClusterFeatures.latest()))
-                            .toString());
+            assertEquals("", values.exceededLimit(values.command(i, change)).toString());
             stored.putAll(change);
             key = next;
         }
@@ -122,9 +117,7 @@ final class SecretFormatTest implements SecretCipher.Peers {
         stored.put(Setting.WEB_HOOK_SECRET.key(), stored.getOrDefault(MAIL, ""));
         SecretView view = open();
         assertEquals(Map.of(SecretEntries.OMITTED, "true"), view.plain().values());
-        assertThrows(
-                ManagementException.class,
-                () -> cipher.encrypt(view, Map.of(MAIL, ""), FeatureLevel.LATEST, true));
+        assertThrows(ManagementException.class, () -> cipher.encrypt(view, Map.of(MAIL, ""), true));
     }
 
     @Test

@@ -1,7 +1,7 @@
 /**
  * The operations on JMS queues and topics that a protocol plugin performs for its clients. The
  * plugin only translates frames: selectors, permissions, redelivery, transactions and limits are
- * the broker's. They need feature level 6.
+ * the broker's.
  *
  * <p>All interfaces are confined to the thread of their connection, and never block. Calls take
  * effect in order and once, also across the failure of a master. Sends may wait, so a call that

@@ -379,7 +379,7 @@ public final class LogAssembly implements SnapshotAssembly {
                     "The snapshot's log ends at %s, but its state at %s",
                     end,
                     meta.end());
-            // A link plugin of an earlier release does not pass on the reclaimed ranges.
+
             long start =
                     Math.max(meta.trimmedPosition(), state.segments().getFirst().basePosition());
             Check.input(

@@ -18,7 +18,7 @@ import java.util.function.Predicate;
 
 /**
  * Writes a sparse segment, which holds the live entries of a range of the log and their indexes.
- * Requires feature level 4. Not thread-safe.
+ * Not thread-safe.
  */
 public final class SparseWriter implements AutoCloseable {
     /** The amount of data per transaction. The journal's fsyncs can wait behind one. */

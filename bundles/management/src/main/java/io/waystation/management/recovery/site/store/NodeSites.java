@@ -170,8 +170,7 @@ public final class NodeSites implements SiteConfigurations, NodeAlarmSource {
 
     private boolean write(KeyValueCache.Source cluster, SecretView seen, SiteRevision revision) {
         return cluster.change(
-                seen.stored().revision(),
-                cipher.encrypt(seen, revision.changes(), features.level(), true));
+                seen.stored().revision(), cipher.encrypt(seen, revision.changes(), true));
     }
 
     @Override

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.waystation.controller.ChangeKeyValues;
 import io.waystation.controller.KeyValues;
 import io.waystation.management.recovery.backup.repository.BackupTarget;
-import io.waystation.spi.cluster.ClusterFeatures;
 import io.waystation.spi.text.Text;
 
 import org.junit.jupiter.api.Test;
@@ -112,10 +111,7 @@ final class RunLedgerTest {
 
     private static KeyValues store(KeyValues shared, RunLedger ledger) {
         ChangeKeyValues command =
-                shared.command(
-                        shared.revision() + 1,
-                        RunLedger.STORED.changes(ledger),
-                        ClusterFeatures.latest());
+                shared.command(shared.revision() + 1, RunLedger.STORED.changes(ledger));
         assertEquals("", shared.exceededLimit(command).toString());
         return shared.apply(command).keyValues();
     }

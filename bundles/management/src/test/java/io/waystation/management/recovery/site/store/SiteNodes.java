@@ -108,9 +108,7 @@ final class SiteNodes implements KeyValueCache.Source, ClusterFeatures, AutoClos
     @Override
     public boolean change(long seenRevision, Map<String, String> changes) {
         KeyValues.Result result =
-                store.apply(
-                        new ChangeKeyValues(
-                                ++requests, seenRevision, changes, FeatureLevel.LATEST));
+                store.apply(new ChangeKeyValues(++requests, seenRevision, changes));
         store = result.keyValues();
         return result.verdict() == Verdict.CONFIRMED;
     }
