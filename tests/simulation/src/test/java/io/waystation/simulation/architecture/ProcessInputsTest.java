@@ -92,11 +92,11 @@ final class ProcessInputsTest {
         Set<String> names = new TreeSet<>();
         for (Path file : productSources()) {
             String source = Files.readString(file);
-if (METHODS.stream().anyMatch(source::contains)) {
-            read.matcher(source)
-                    .results()
-                    .forEach(call -> names.add(nameOf(call.group(1), file, source)));
-}
+            if (METHODS.stream().anyMatch(source::contains)) {
+                read.matcher(source)
+                        .results()
+                        .forEach(call -> names.add(nameOf(call.group(1), file, source)));
+            }
         }
         return names;
     }

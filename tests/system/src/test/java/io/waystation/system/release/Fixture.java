@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import io.waystation.client.Waystation;
 import io.waystation.system.drill.TestCluster;
@@ -215,6 +216,10 @@ record Fixture(Released release, String name) {
             nodes.cluster().awaitInSync(Deployment.TIMEOUT);
             expected.responses()
                     .forEach((path, recorded) -> {
+                        if (path.equals("/cluster")) {
+                            // The first start raises an older home to the last release's level.
+                            ((ObjectNode) recorded).put("featureLevel", Released.LATEST.level());
+                        }
                         // New records push the recorded ones off the audit log's first
                         // page.
                         JsonNode actual =

@@ -21,7 +21,8 @@ final class ManualExamples {
 
     /** A command ends with its line or code span, or where the shell takes over. */
     private static final Pattern COMMAND =
-            Pattern.compile("(?m)(?<=^|[`( ])waystation( +(\"[^\"\n]*\"|'[^'\n]*'|[^\\s`|<>#&;)]+))+");
+            Pattern.compile(
+                    "(?m)(?<=^|[`( ])waystation( +(\"[^\"\n]*\"|'[^'\n]*'|[^\\s`|<>#&;)]+))+");
 
     private static final Pattern SETTING =
             Pattern.compile("(?m)(?:^ *|`)([a-z]+\\.[\\w.]+) ?= ?([^`#\n]+)");

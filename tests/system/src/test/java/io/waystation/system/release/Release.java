@@ -118,7 +118,10 @@ record Release(Path tree) {
 
     /** Starts a node, and does not wait for it. */
     Process startNode(Path home, Path output) throws IOException {
-        return command(home, "run").redirectErrorStream(true).redirectOutput(output.toFile()).start();
+        return command(home, "run")
+                .redirectErrorStream(true)
+                .redirectOutput(output.toFile())
+                .start();
     }
 
     private ProcessBuilder command(Path home, String... arguments) {

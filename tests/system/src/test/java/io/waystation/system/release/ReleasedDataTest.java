@@ -358,7 +358,7 @@ final class ReleasedDataTest {
                                     "finalize-upgrade",
                                     "--ignore-node=n9")
                             .code());
-            assertEquals(fixture.release().level(), nodes.featureLevel(Deployment.FIRST));
+            assertEquals(Released.LATEST.level(), nodes.featureLevel(Deployment.FIRST));
 
             nodes.finalizeUpgrade(Deployment.FIRST);
             Deployment.eventually()
