@@ -55,6 +55,9 @@ fixedUserIds: true
 # How long a node may delay its stop while the cluster needs it.
 stopWaitSeconds: 86400
 
+# Confirms that the last upgrade was finalized. 'helm upgrade' asks for this if it cannot tell.
+finalized: false
+
 # Further variables of the nodes, such as WAYSTATION_BROKER_DEFAULT_QUEUES: "8". They replace the chart's own.
 env: {}
 

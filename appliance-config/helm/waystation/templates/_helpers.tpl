@@ -46,7 +46,7 @@ app.kubernetes.io/instance: {{ .Release.Name | quote }}
 app.kubernetes.io/component: load-balancer
 {{- end }}
 
-{{/* Prints "true" unless a value is false. After 'helm upgrade --reuse-values', the values that 1.1.0 lacks are missing. */}}
+{{/* Prints "true" unless a value is false. After 'helm upgrade --reuse-values', the values that the installed chart lacked are missing. */}}
 {{- define "waystation.unlessFalse" -}}
 {{ if ne (toString .) "false" }}true{{ end }}
 {{- end }}

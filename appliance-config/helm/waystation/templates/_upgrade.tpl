@@ -7,7 +7,10 @@
 {{- include "waystation.checkFixedValues" $change -}}
 {{- include "waystation.checkSecret" $change -}}
 {{- include "waystation.checkTls" $change -}}
-{{- if not (first .spec.template.spec.containers).lifecycle }}{{ include "waystation.checkFirstUpgrade" $change }}{{ end -}}
+{{- if .status.replicas -}}
+{{- $revisions := (lookup "apps/v1" "ControllerRevision" $.Release.Namespace "").items -}}
+{{- include "waystation.checkRelease" (dict "root" $ "set" . "revisions" $revisions) -}}
+{{- end -}}
 {{- end -}}
 {{- end }}
 
@@ -63,18 +66,18 @@
 {{- end -}}
 {{- end }}
 
-{{/* The pods of 1.1.0 have not recorded their values, and cannot delay their stop. */}}
-{{- define "waystation.checkFirstUpgrade" -}}
-{{- range $value, $variable := dict "failureDetectionMs" "WAYSTATION_CLUSTER_FAILURE_DETECTION_MS" "trustedProxies" "WAYSTATION_TRUSTED_PROXIES" "loadBalancer.enabled" "WAYSTATION_PUBLISHED_ADDRESS" -}}
-{{- if and $.set.status.readyReplicas (ne (get $.was $variable) (get $.now $variable)) -}}
-{{- fail (printf "%s cannot change in the upgrade from 1.1.0. Change it in a second upgrade" $value) -}}
+{{/* Running pods roll only from 1.2.0, finalized. Pods before that release have no hook, and only those of 1.2.0 probe with a query.
+     The feature level is not visible here, so a cluster that has run an earlier release needs the operator's word for it. */}}
+{{- define "waystation.checkRelease" -}}
+{{- $node := first .set.spec.template.spec.containers -}}
+{{- $ways := printf "Either stop all nodes with 'kubectl scale statefulset %s --replicas 0' and upgrade them together, or roll through each release up to 1.2.0 and run 'waystation cluster finalize-upgrade' after each" .set.metadata.name -}}
+{{- if not $node.lifecycle -}}
+{{- fail (printf "A rolling upgrade starts from release 1.2.0, but the pods run an earlier one. %s" $ways) -}}
 {{- end -}}
-{{- end -}}
-{{- if eq (int .set.status.readyReplicas) 2 -}}
-{{- $last := lookup "v1" "Pod" .root.Release.Namespace (printf "%s-2" .set.metadata.name) -}}
-{{- range dig "status" "conditions" list $last -}}
-{{- if and (eq .type "Ready") (eq .status "True") -}}
-{{- fail "One pod is not ready, and the upgrade from 1.1.0 would stop a second one. Repeat it when all three are ready" -}}
+{{- if and (contains "?" $node.readinessProbe.httpGet.path) (not .root.Values.finalized) -}}
+{{- range .revisions -}}
+{{- if and (regexMatch (printf "^%s-[a-z0-9]+$" $.set.metadata.name) .metadata.name) (not (first .data.spec.template.spec.containers).lifecycle) -}}
+{{- fail (printf "A rolling upgrade starts from release 1.2.0, finalized. If 'waystation cluster status' shows feature level 6, add --set finalized=true. %s" $ways) -}}
 {{- end -}}
 {{- end -}}
 {{- end -}}

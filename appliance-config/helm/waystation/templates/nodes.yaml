@@ -102,7 +102,7 @@ spec:
             terminationGracePeriodSeconds: 90
           # An update continues with the next pod once this one has been in sync for 10 s.
           readinessProbe:
-            httpGet: {path: "/health/ready?rollingUpdate", port: console, scheme: HTTPS}
+            httpGet: {path: /health/ready, port: console, scheme: HTTPS}
             periodSeconds: 5
             timeoutSeconds: 5
             successThreshold: 3

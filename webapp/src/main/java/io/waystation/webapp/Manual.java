@@ -9,32 +9,12 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 
 /** The manual in this bundle. Its files have their paths in the project. Thread-safe. */
 final class Manual {
-    /** The pages of earlier releases that are now sections of another page. */
-    private static final Map<String, String> MERGED =
-            Map.of(
-                    "rotation.md",
-                    "secrets.md#rotate-secrets",
-                    "trace.md",
-                    "troubleshooting.md#trace-a-message",
-                    "connections.md",
-                    "troubleshooting.md#client-connections",
-                    "outbound.md",
-                    "reverse-proxy.md#outbound-connections",
-                    "load-balancer.md",
-                    "client-failover.md#load-balancers",
-                    "floating-address.md",
-                    "client-failover.md#floating-addresses",
-                    "storage.md",
-                    "retention.md#storage-use",
-                    "migrating.md",
-                    "migrate-rocketmq.md#import-only-the-configuration");
 
     private static final String ROOT = "/META-INF/manual";
 
@@ -73,16 +53,13 @@ final class Manual {
                 .map(target -> target.normalize().toString());
     }
 
-    /**
-     * Finds a page that was merged into another, or whose path lacks its part of the manual, and
-     * returns its relative URL.
-     */
+    /** Finds a page whose path lacks its part of the manual, and returns its relative URL. */
     static Optional<String> relocate(String path) {
         int name = path.lastIndexOf('/') + 1;
-        String page = MERGED.getOrDefault(path.substring(name), path.substring(name));
+        String page = path.substring(name);
         return Stream.of("", "start/", "concepts/", "tasks/", "reference/")
                 .map(part -> part + page)
-                .filter(url -> contains(path.substring(0, name) + url.split("#", 2)[0]))
+                .filter(url -> contains(path.substring(0, name) + url))
                 .findFirst();
     }
 

@@ -63,12 +63,6 @@ final class ManualTest {
         assertEquals(Optional.of("tasks/settings.md"), Manual.relocate("/docs/settings.md"));
         assertEquals(Optional.of("reference/limits.md"), Manual.relocate("/docs/limits.md"));
         assertEquals(Optional.of("concepts/overview.md"), Manual.relocate("/docs/zh/overview.md"));
-        assertEquals(
-                Optional.of("secrets.md#rotate-secrets"),
-                Manual.relocate("/docs/tasks/rotation.md"));
-        assertEquals(
-                Optional.of("tasks/secrets.md#rotate-secrets"),
-                Manual.relocate("/docs/rotation.md"));
         for (String path : List.of("", "/", "/docs/missing.md", "/docs/../docs/tls.md")) {
             assertEquals(Optional.empty(), Manual.relocate(path));
         }

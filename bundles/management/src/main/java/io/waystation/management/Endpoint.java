@@ -30,10 +30,4 @@ public @interface Endpoint {
 
     /** A one-sentence description of the endpoint, shown in the API reference. */
     String summary();
-
-    /**
-     * Whether unknown request fields are ignored. Set this only for backward compatibility, on
-     * routes that ignored such fields in an earlier release.
-     */
-    boolean lenient() default false;
 }

@@ -279,8 +279,8 @@ final class OperatorTasksTest {
             String[] parts = request.replace('\'', '"').split(" ", 3);
             assertEquals(2, api.call(parts[0], parts[1], parts[2]) / 100, request);
         }
-        cluster.run("quota", "set", "orders", "--sender", "shop", "--rate", "500");
-        cluster.run("quota", "set", "payments", "--group", "billing", "--rate", "200");
+        cluster.run("rate-limit", "set", "orders", "--sender", "shop", "--rate", "500");
+        cluster.run("rate-limit", "set", "payments", "--group", "billing", "--rate", "200");
         cluster.run("config", "set", "group.g1.retentionHours=96");
     }
 }

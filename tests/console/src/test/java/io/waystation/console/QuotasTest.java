@@ -139,16 +139,16 @@ final class QuotasTest {
     }
 
     private void changeAQuotaOfTheCommandLine() {
-        node.run("quota", "set", "bills", "--group", "billing", "--rate", "50");
+        node.run("rate-limit", "set", "bills", "--group", "billing", "--rate", "50");
         browser.seeText("#quotas", "billing");
         browser.rowAction("#quotas", "billing", "change-quota");
         browser.type("#quota-backlog", "700");
         browser.click("#submit");
         browser.seeGone("#quota-name");
-        JsonNode listed = node.run("quota", "list");
+        JsonNode listed = node.run("rate-limit", "list");
         assertEquals(50, listed.findValue("messagesPerSecond").asInt());
         assertEquals(700, listed.findValue("backlogMessages").asInt());
-        node.run("quota", "delete", "bills", "--group", "billing");
+        node.run("rate-limit", "delete", "bills", "--group", "billing");
         browser.seeTextGone("#quotas", "billing");
     }
 }

@@ -148,13 +148,12 @@ public final class SiteControl implements AutoCloseable {
 
     /**
      * Returns the quarantine entries that are stored on the given node. The API response is
-     * filtered, because it lists the entries of all nodes. (Earlier releases list only the queried
-     * node's entries.)
+     * filtered, because it lists the entries of all nodes.
      */
     private static List<JsonNode> quarantineOf(ApiClient api, String node) {
         List<JsonNode> own = new ArrayList<>();
         api.get("/quarantine").forEach(own::add);
-        own.removeIf(entry -> !entry.path("node").asText(node).equals(node));
+        own.removeIf(entry -> !entry.path("node").asText().equals(node));
         return own;
     }
 

@@ -23,29 +23,20 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
  * Converts the fields of a request to typed arguments. Unambiguous spellings such as {@code "True"}
  * and {@code "8"} are accepted. Any other mismatch throws a {@link ManagementException} (INVALID)
  * that names the field but not the value, which may be a secret.
- *
- * @param isLenient whether unknown fields are ignored
  */
-record Binder(boolean isLenient) {
+final class Binder {
     private static final int NUMBER_CHARS_MAX = 40;
 
     /** The input budget counts the items of an array, but not those within a string. */
     private static final int SEPARATED_ITEMS_MAX = 10_000;
 
-    /**
-     * Matches misspellings of the {@code preview} field. Ignoring such a field would apply a change
-     * that the caller wanted to preview.
-     */
-    private static final Pattern MISSPELT_PREVIEW =
-            Pattern.compile(
-                    "(?i)(is)?.?pre.?view.?(only)?|p[reviw]{4,7}|pr.view|prev.ew|previ.w|previe.|dry.?run");
+    private Binder() {}
 
     static boolean isRequired(Parameter parameter) {
         // Compare names, because a plugin's bundle has its own copy of the annotation.
@@ -55,20 +46,11 @@ record Binder(boolean isLenient) {
                         .noneMatch(Nullable.class.getName()::equals);
     }
 
-    /**
-     * Rejects request fields that match no parameter of the endpoint, except those that a lenient
-     * binder ignores, which it returns.
-     */
-    List<String> checkUnknown(JsonNode object, List<Parameter> parameters) {
-        List<String> known = parameters.stream().map(Parameter::getName).toList();
-        List<String> unknown =
-                object.propertyStream()
-                        .map(Map.Entry::getKey)
-                        .filter(field -> known.stream().noneMatch(field::equalsIgnoreCase))
-                        .toList();
-        for (String field : unknown) {
-            if (!isLenient
-                    || (known.contains("preview") && MISSPELT_PREVIEW.matcher(field).matches())) {
+    /** Rejects a request field that is none of the known ones. */
+    static void checkUnknown(JsonNode object, List<String> known) {
+        for (Map.Entry<String, JsonNode> entry : object.properties()) {
+            String field = entry.getKey();
+            if (known.stream().noneMatch(field::equalsIgnoreCase)) {
                 throw Reason.INVALID
                         .because(
                                 "FIELD_UNKNOWN",
@@ -78,11 +60,10 @@ record Binder(boolean isLenient) {
                         .at(field);
             }
         }
-        return unknown;
     }
 
     /** Returns the value of the field that has the parameter's name, in any letter case. */
-    @Nullable Object field(JsonNode object, Parameter parameter) {
+    static @Nullable Object field(JsonNode object, Parameter parameter) {
         String name = parameter.getName();
         List<JsonNode> found =
                 object.propertyStream()
@@ -104,7 +85,7 @@ record Binder(boolean isLenient) {
         return defaultOf(parameter);
     }
 
-    @Nullable Object defaultOf(Parameter parameter) {
+    static @Nullable Object defaultOf(Parameter parameter) {
         Default fallback = parameter.getAnnotation(Default.class);
         return fallback == null
                 ? null
@@ -114,7 +95,7 @@ record Binder(boolean isLenient) {
                         parameter.getParameterizedType());
     }
 
-    Object convert(String name, JsonNode value, Type target) {
+    static Object convert(String name, JsonNode value, Type target) {
         JavaType type = Json.MAPPER.constructType(target);
         Class<?> raw = MethodType.methodType(type.getRawClass()).wrap().returnType();
         if (raw == String.class) {
@@ -187,7 +168,7 @@ record Binder(boolean isLenient) {
                 .orElseThrow(() -> mustBe(name, "one of " + all));
     }
 
-    private Collection<Object> collection(String name, JsonNode value, JavaType type) {
+    private static Collection<Object> collection(String name, JsonNode value, JavaType type) {
         Collection<Object> items =
                 type.hasRawClass(Set.class) ? new LinkedHashSet<>() : new ArrayList<>();
         Stream<? extends JsonNode> elements =
@@ -209,7 +190,7 @@ record Binder(boolean isLenient) {
                 .map(TextNode::valueOf);
     }
 
-    private Map<Object, Object> map(String name, JsonNode value, JavaType type) {
+    private static Map<Object, Object> map(String name, JsonNode value, JavaType type) {
         if (!value.isObject() && !"".equals(value.textValue())) {
             throw mustBe(name, "an object");
         }
@@ -221,13 +202,13 @@ record Binder(boolean isLenient) {
         return entries;
     }
 
-    private Object record(String name, JsonNode value, Class<?> type) {
+    private static Object record(String name, JsonNode value, Class<?> type) {
         if (!value.isObject()) {
             throw mustBe(name, "an object");
         }
         Constructor<?> constructor = Reflection.canonicalConstructor(type);
         List<Parameter> components = List.of(constructor.getParameters());
-        checkUnknown(value, components);
+        checkUnknown(value, components.stream().map(Parameter::getName).toList());
         return Reflection.construct(
                 constructor,
                 components.stream().map(component -> field(value, component)).toArray());

@@ -20,7 +20,6 @@ import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 
 /**
  * Runs a request on the node that its {@code onNode} parameter names. That node checks the user's
@@ -44,18 +43,16 @@ final class Forwarder {
     /**
      * A forwarded request. Request and response bodies are Base64-encoded.
      *
-     * @param role only the built-in role, so that a node which ignores the limited roles grants
-     *     less
-     * @param limitedRoles null from an earlier release
+     * @param role the built-in role; null if the user has only limited roles
      */
     record Request(
             String user,
             @Nullable Role role,
-            @Nullable List<String> limitedRoles,
+            List<String> limitedRoles,
             ApiRequest head,
             String body) {
         Grant grant() {
-            return new Grant(role, Objects.requireNonNullElse(limitedRoles, List.of()));
+            return new Grant(role, limitedRoles);
         }
     }
 

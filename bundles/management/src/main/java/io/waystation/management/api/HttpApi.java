@@ -7,8 +7,6 @@ import io.waystation.management.cluster.plugin.PluginFile;
 import io.waystation.management.core.input.InputBudget;
 import io.waystation.management.core.input.Reservation;
 import io.waystation.management.core.rpc.NodeCalls;
-import io.waystation.management.messaging.jms.JmsDestination;
-import io.waystation.management.messaging.jms.JmsManagement;
 import io.waystation.management.monitoring.diagnostics.Diagnostics;
 import io.waystation.management.service.Management;
 import io.waystation.management.service.Operator;
@@ -134,25 +132,11 @@ public final class HttpApi {
             byte[] body =
                     route.isUpload() ? memory.read(in, bytesMax) : memory.readJson(in, bytesMax);
             String node = request.query().getOrDefault(Forwarder.PARAMETER, management.nodeId());
-            if (node.equals(management.nodeId()) || isRestrictedLink(route, operator, body)) {
+            if (node.equals(management.nodeId())) {
                 route.run(Routes.target(route, operator), request, body, response);
             } else {
                 forwarder.forward(node, operator, request, body, memory, response);
             }
         }
-    }
-
-    /**
-     * Returns whether a request names a JMS link that its user may not create. This node decides
-     * such a request itself, because a node of an earlier release would accept it. JMS requests
-     * have the same effect on every node.
-     */
-    private static boolean isRestrictedLink(Route route, Operator operator, byte[] body) {
-        return route.endpoint().action().equals(JmsManagement.PUT_JMS_DESTINATION.name())
-                && !operator.feature(JmsManagement.class).mayLink()
-                && Json.parseObject(body)
-                        .propertyStream()
-                        .anyMatch(field ->
-                                field.getKey().equalsIgnoreCase(JmsDestination.ROCKETMQ_TOPIC));
     }
 }

@@ -144,7 +144,7 @@ final class OpenApi {
                     content(operation.putObject("requestBody"), Json.MEDIA_TYPE)
                             .putObject("schema")
                             .put("type", "object")
-                            .put("additionalProperties", route.endpoint().lenient());
+                            .put("additionalProperties", false);
             for (Parameter field : route.fields()) {
                 object.withObjectProperty("properties").set(field.getName(), schema(field));
                 if (Binder.isRequired(field)) {
@@ -183,7 +183,7 @@ final class OpenApi {
 
     private ObjectNode schema(Parameter parameter) {
         ObjectNode schema = schema(parameter.getParameterizedType());
-        Object fallback = new Binder(false).defaultOf(parameter);
+        Object fallback = Binder.defaultOf(parameter);
         return fallback == null ? schema : schema.set("default", Json.MAPPER.valueToTree(fallback));
     }
 

@@ -27,8 +27,7 @@ record PublicApi(
             action = "",
             summary =
                     "Creates the first administrator with the node's setup code, and signs in; with"
-                            + " keys, also creates that client user and turns access control on",
-            lenient = true)
+                            + " keys, also creates that client user and turns access control on")
     SignedIn setUp(
             @Default("") String code,
             @Default("") String name,
@@ -44,11 +43,7 @@ record PublicApi(
                         address));
     }
 
-    @Endpoint(
-            route = "POST /session",
-            action = "",
-            summary = "Signs in and returns a bearer token",
-            lenient = true)
+    @Endpoint(route = "POST /session", action = "", summary = "Signs in and returns a bearer token")
     SignedIn signIn(
             @Default("") String name, @Default("") String password, @Nullable String localKey) {
         return begin(
@@ -57,7 +52,7 @@ record PublicApi(
                         : management.signInLocally(localKey, address));
     }
 
-    @Endpoint(route = "DELETE /session", action = "", summary = "Signs out", lenient = true)
+    @Endpoint(route = "DELETE /session", action = "", summary = "Signs out")
     void signOut() {
         tokens.end(token);
     }

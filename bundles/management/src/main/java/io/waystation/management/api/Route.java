@@ -6,7 +6,6 @@ import com.fasterxml.jackson.databind.node.TextNode;
 
 import io.waystation.management.Body;
 import io.waystation.management.Endpoint;
-import io.waystation.management.IgnoredFields;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.core.connect.Omissions;
 import io.waystation.management.core.connect.Omissions.Tracked;
@@ -85,8 +84,14 @@ record Route(String verb, List<String> segments, Endpoint endpoint, Method metho
                 .skip(variables().size())
                 .filter(each ->
                         !each.isAnnotationPresent(Body.class)
-                                && each.getType() != OutputStream.class
-                                && each.getType() != IgnoredFields.class)
+                                && each.getType() != OutputStream.class)
+                .toList();
+    }
+
+    private List<String> fieldNames() {
+        return Stream.concat(
+                        fields().stream().map(Parameter::getName),
+                        isPageable() ? Page.PARAMETERS.stream() : Stream.empty())
                 .toList();
     }
 
@@ -155,7 +160,6 @@ record Route(String verb, List<String> segments, Endpoint endpoint, Method metho
 
     private Object[] arguments(ApiRequest request, byte[] body, ApiResponse response)
             throws IOException {
-        Binder binder = new Binder(endpoint.lenient() || isGet());
         ObjectNode query = Json.MAPPER.createObjectNode();
         request.query().forEach(query::put);
         query.remove(Forwarder.PARAMETER);
@@ -170,41 +174,36 @@ record Route(String verb, List<String> segments, Endpoint endpoint, Method metho
                             ? query.remove(name)
                             : TextNode.valueOf(text);
             arguments.add(
-                    binder.convert(
+                    Binder.convert(
                             name, value, parameters[arguments.size()].getParameterizedType()));
         }
-        JsonNode source = fieldSource(binder, query, body);
-        List<String> ignored = binder.checkUnknown(source, fields());
+        JsonNode source = fieldSource(query, body);
+        Binder.checkUnknown(source, fieldNames());
         for (Parameter parameter :
                 List.of(parameters).subList(arguments.size(), parameters.length)) {
             if (parameter.getType() == OutputStream.class) {
                 arguments.add(response.begin(200, Map.of("Content-Type", BINARY)));
-            } else if (parameter.getType() == IgnoredFields.class) {
-                arguments.add(new IgnoredFields(ignored));
             } else if (parameter.isAnnotationPresent(Body.class)) {
                 arguments.add(
                         isUpload()
                                 ? body
-                                : binder.convert(
+                                : Binder.convert(
                                         "body",
                                         Json.parseObject(body),
                                         parameter.getParameterizedType()));
             } else {
-                arguments.add(binder.field(source, parameter));
+                arguments.add(Binder.field(source, parameter));
             }
         }
         return arguments.toArray();
     }
 
     /**
-     * Returns the source of the route's fields: either the query string or the JSON body. Unless
-     * the route is lenient, a request with fields in the other location is rejected. Ignoring a
-     * misplaced filter could make the request affect all objects.
+     * Returns the source of the route's fields: either the query string or the JSON body. A request
+     * with fields in the other location is rejected. Ignoring a misplaced filter could make the
+     * request affect all objects.
      */
-    private JsonNode fieldSource(Binder binder, JsonNode query, byte[] body) {
-        if (binder.isLenient()) {
-            return hasFieldsInQuery() || fields().isEmpty() ? query : Json.parseObject(body);
-        }
+    private JsonNode fieldSource(JsonNode query, byte[] body) {
         JsonNode json =
                 wholeBody().isPresent() ? Json.MAPPER.createObjectNode() : Json.parseObject(body);
         if (!(hasFieldsInQuery() ? json : query).isEmpty()) {

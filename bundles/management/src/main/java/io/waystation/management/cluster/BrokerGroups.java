@@ -169,8 +169,7 @@ public final class BrokerGroups {
     @Endpoint(
             route = "POST /broker-groups/{name}/hand-over",
             action = "HAND_OVER",
-            summary = "Makes another in-sync replica the master",
-            lenient = true)
+            summary = "Makes another in-sync replica the master")
     public BrokerGroup handOver(String group, @Default("") String to) {
         return handOver(group, to, Election.Cause.OPERATOR);
     }
@@ -226,8 +225,7 @@ public final class BrokerGroups {
     @Endpoint(
             route = "POST /broker-groups/{name}/unclean-election",
             action = "ELECT_UNCLEAN",
-            summary = "Elects a replica that may lack messages; by default the most complete one",
-            lenient = true)
+            summary = "Elects a replica that may lack messages; by default the most complete one")
     public BrokerGroup electUnclean(String group, @Default("") String node) {
         return context.apply(
                 ELECT_UNCLEAN,
@@ -298,8 +296,7 @@ public final class BrokerGroups {
     @Endpoint(
             route = "POST /broker-groups/{name}/add-replica",
             action = "ADD_REPLICA",
-            summary = "Adds a replica on a node",
-            lenient = true)
+            summary = "Adds a replica on a node")
     public BrokerGroup addReplica(String group, @Default("") String node) {
         return context.apply(
                 ADD_REPLICA,
@@ -322,8 +319,7 @@ public final class BrokerGroups {
     @Endpoint(
             route = "POST /broker-groups/{name}/remove-replica",
             action = "REMOVE_REPLICA",
-            summary = "Removes a node's replica; the node sets its data aside",
-            lenient = true)
+            summary = "Removes a node's replica; the node sets its data aside")
     public BrokerGroup removeReplica(String group, @Default("") String node) {
         return context.apply(
                 REMOVE_REPLICA,

@@ -6,8 +6,7 @@ import java.util.List;
  * A node of the cluster, as seen from this node.
  *
  * @param zone the node's zone; empty if unknown
- * @param roles the registered roles. At feature level 1, other nodes show only {@code broker}, and
- *     only if they host a replica
+ * @param roles the registered roles
  * @param address the {@code host:port} for traffic between nodes; empty on a standalone node
  * @param version the node's software version; empty if unknown
  * @param startedMs the node's start time in epoch milliseconds; 0 if unknown

@@ -185,8 +185,7 @@ public final class Nodes {
     @Endpoint(
             route = "POST /nodes/{name}/drain",
             action = "DRAIN_NODE",
-            summary = "Hands over a node's groups and excludes it from elections",
-            lenient = true)
+            summary = "Hands over a node's groups and excludes it from elections")
     public List<HandOver> drain(String node) {
         check(node);
         return context.apply(
@@ -247,8 +246,7 @@ public final class Nodes {
     @Endpoint(
             route = "POST /nodes/{name}/restart",
             action = "RESTART_NODE",
-            summary = "Starts a restart; the node's 'startedMs' changes when it is back",
-            lenient = true)
+            summary = "Starts a restart; the node's 'startedMs' changes when it is back")
     public void restart(String node, @Default("false") boolean now) {
         check(node);
         context.change(

@@ -11,8 +11,7 @@ public record NodesApi(Nodes nodes, Zones zones) {
     @Endpoint(
             route = "POST /balance",
             action = "HAND_OVER",
-            summary = "Rebalances the masters; a failed handover has an 'obstacle'",
-            lenient = true)
+            summary = "Rebalances the masters; a failed handover has an 'obstacle'")
     List<HandOver> balance() {
         List<HandOver> results = new ArrayList<>();
         nodes.balance(results::add);
@@ -22,8 +21,7 @@ public record NodesApi(Nodes nodes, Zones zones) {
     @Endpoint(
             route = "POST /nodes/{name}/hand-over",
             action = "HAND_OVER",
-            summary = "Hands over every group of which the node is master",
-            lenient = true)
+            summary = "Hands over every group of which the node is master")
     List<HandOver> handOver(String name) {
         List<HandOver> results = new ArrayList<>();
         nodes.handOver(name, results::add);
@@ -33,8 +31,7 @@ public record NodesApi(Nodes nodes, Zones zones) {
     @Endpoint(
             route = "POST /nodes/{name}/undrain",
             action = "UNDRAIN_NODE",
-            summary = "Makes a node electable again",
-            lenient = true)
+            summary = "Makes a node electable again")
     List<Node> undrain(String name) {
         nodes.undrain(name);
         return nodes.list().stream().filter(node -> node.id().equals(name)).toList();

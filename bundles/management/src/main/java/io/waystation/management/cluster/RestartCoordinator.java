@@ -133,7 +133,7 @@ public final class RestartCoordinator implements ChannelListener {
         try {
             String _ = calls.call(node, SKIP_WAIT, "");
         } catch (ManagementException e) {
-            // The node may already have stopped, or runs an earlier release, which never waits.
+            // The node may already have stopped.
             LOG.info("Node {} did not confirm that it skips its wait: {}", node, e.getMessage());
         }
     }
@@ -161,7 +161,7 @@ public final class RestartCoordinator implements ChannelListener {
         try {
             problem = calls.call(node, START_PROBLEM, "");
         } catch (ManagementException noResponse) {
-            // An earlier release does not know the call, and an overloaded node may need a restart.
+            // An overloaded node may need a restart.
             return;
         }
         if (!problem.isEmpty()) {

@@ -122,8 +122,7 @@ public final class Voters {
     @Endpoint(
             route = "POST /voters/{name}/add",
             action = "ADD_VOTER",
-            summary = "Adds nodes as voters, one at a time",
-            lenient = true)
+            summary = "Adds nodes as voters, one at a time")
     public List<Voter> add(List<String> nodes) {
         return context.apply(
                 ADD_VOTER,
@@ -140,8 +139,7 @@ public final class Voters {
     @Endpoint(
             route = "POST /voters/{name}/remove",
             action = "REMOVE_VOTER",
-            summary = "Removes voters, one at a time",
-            lenient = true)
+            summary = "Removes voters, one at a time")
     public List<Voter> remove(List<String> nodes) {
         return context.apply(
                 REMOVE_VOTER,

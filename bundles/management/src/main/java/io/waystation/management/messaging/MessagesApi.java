@@ -2,50 +2,26 @@ package io.waystation.management.messaging;
 
 import io.waystation.management.Default;
 import io.waystation.management.Endpoint;
-import io.waystation.management.IgnoredFields;
 import io.waystation.management.ManagementException;
-import io.waystation.management.ManagementException.Reason;
-
-import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 
 /** The HTTP routes for messages. The name in the path is the topic. */
 public record MessagesApi(Messages messages) {
 
     record Sent(String id) {}
 
-    record Accepted(String id, List<String> ignoredFields) {}
-
-    @Endpoint(
-            route = "POST /messages/{name}",
-            action = "SEND_MESSAGE",
-            summary = "Sends a message",
-            lenient = true)
-    Accepted send(
+    @Endpoint(route = "POST /messages/{name}", action = "SEND_MESSAGE", summary = "Sends a message")
+    Sent send(
             String name,
             @Default("") String tag,
             @Default("") String key,
-            @Nullable String body,
-            @Default("") Map<String, String> userProperties,
-            IgnoredFields ignored) {
-        if (body == null && !ignored.names().isEmpty()) {
-            // The request is most likely the payload itself, which would be lost.
-            throw Reason.INVALID
-                    .because(
-                            "MESSAGE_BODY_MISSING",
-                            "The field \"body\" is missing, and the fields {0} are unknown. Put the"
-                                    + " content of the message in \"body\", as a string",
-                            ignored.names())
-                    .at("body");
-        }
+            @Default("") String body,
+            @Default("") Map<String, String> userProperties) {
         List<String> keys = key.isEmpty() ? List.of() : List.of(key);
-        MessageDraft draft =
-                new MessageDraft(
-                        name, tag, keys, userProperties, Objects.requireNonNullElse(body, ""));
-        return new Accepted(messages.send(draft), ignored.names());
+        MessageDraft draft = new MessageDraft(name, tag, keys, userProperties, body);
+        return new Sent(messages.send(draft));
     }
 
     @Endpoint(

@@ -69,10 +69,7 @@ public final class QueueHeads {
     }
 
     private static List<QueueHead> headsIn(GroupTopics master, String group) {
-        return Cluster.ifSupported(master, each -> each.queueHeads(group))
-                .orElse(Map.of())
-                .entrySet()
-                .stream()
+        return master.queueHeads(group).entrySet().stream()
                 .map(row -> parse(master.name(), row))
                 .toList();
     }
@@ -154,12 +151,8 @@ public final class QueueHeads {
     private boolean tryChange(String topic, String brokerGroup, Consumer<GroupTopics> change) {
         context.on(Resource.topic(topic)).require(Topics.SEE_TOPICS);
         try {
-            return cluster.request(
-                    brokerGroup,
-                    master -> {
-                        change.accept(master);
-                        return true;
-                    });
+            change.accept(cluster.admin().topicsOf(brokerGroup));
+            return true;
         } catch (WaystationException e) {
             if (e.responseCode() == ResponseCode.NO_MESSAGE) {
                 return false;

@@ -71,7 +71,6 @@ record RemovalObstacles(Admin admin, Puller puller, Predicate<Resource> isVisibl
         return left;
     }
 
-    /** Masters before 1.1.0 refuse the request, and those before 1.2.0 report no promise. */
     private long countYoungerThan(GroupTopics group, String topic, long ageMs) {
         long sinceMs = Math.max(0, System.currentTimeMillis() - ageMs);
         long messages = 0;

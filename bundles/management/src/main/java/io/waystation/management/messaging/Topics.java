@@ -314,8 +314,7 @@ public final class Topics {
     @Endpoint(
             route = "POST /topics/{name}/local-first",
             action = "CHANGE_LOCAL_FIRST",
-            summary = "Sets whether clients prefer their own zone for a topic",
-            lenient = true)
+            summary = "Sets whether clients prefer their own zone for a topic")
     public Topic localFirst(String name, boolean on) {
         return change(CHANGE_LOCAL_FIRST, awaitSeen(name), own -> own.withLocalFirst(on), false);
     }
@@ -347,8 +346,7 @@ public final class Topics {
     @Endpoint(
             route = "DELETE /topics/{name}",
             action = "DELETE_TOPIC",
-            summary = "Deletes a topic and its messages",
-            lenient = true)
+            summary = "Deletes a topic and its messages")
     public void delete(String name, @Default("false") boolean acceptLoss) {
         context.on(Resource.topic(name))
                 .change(
@@ -403,8 +401,7 @@ public final class Topics {
     @Endpoint(
             route = "POST /topics/{name}/spread",
             action = "CHANGE_TOPIC",
-            summary = "Assigns a topic to broker groups, and removes it elsewhere once consumed",
-            lenient = true)
+            summary = "Assigns a topic to broker groups, and removes it elsewhere once consumed")
     public List<TopicMove> spread(String name, @Default("") Set<String> groups) {
         String to = groups.isEmpty() ? "all" : String.join("+", new TreeSet<>(groups));
         return context.on(Resource.topic(name))

@@ -31,8 +31,7 @@ public record TopicsApi(Topics topics) {
     @Endpoint(
             route = "POST /topics",
             action = "CREATE_TOPIC",
-            summary = "Creates a topic in broker groups (default: all except weaker ones)",
-            lenient = true)
+            summary = "Creates a topic in broker groups (default: all except weaker ones)")
     Topic create(
             @Default("") String name,
             @Default("8") int queues,

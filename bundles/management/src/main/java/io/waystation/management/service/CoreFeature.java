@@ -113,9 +113,7 @@ final class CoreFeature implements ManagementFeature {
         DutyElection duty =
                 node.add(
                         new DutyElection(
-                                transport,
-                                node.get(NodeCalls.class),
-                                node.get(LocalNode.class).roles().contains("console")));
+                                transport, node.get(LocalNode.class).roles().contains("console")));
         ConsoleSynchronizer consoles =
                 new ConsoleSynchronizer(node.get(NodeMetadata.class), transport, duty);
         node.add(Duty.class, consoles::isOnDuty);

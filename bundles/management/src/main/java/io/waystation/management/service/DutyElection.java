@@ -3,7 +3,6 @@ package io.waystation.management.service;
 import io.waystation.internal.transport.ChannelListener;
 import io.waystation.internal.transport.NodeChannel;
 import io.waystation.internal.transport.NodeTransport;
-import io.waystation.management.core.rpc.NodeCalls;
 import io.waystation.management.security.secrets.NodeSecrets;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.alarm.ReplicaAlarm;
@@ -22,7 +21,6 @@ import java.util.stream.Collectors;
  */
 final class DutyElection implements ChannelListener, AutoCloseable {
     private final NodeTransport transport;
-    private final NodeCalls calls;
     private final boolean hasConsole;
 
     /**
@@ -34,9 +32,8 @@ final class DutyElection implements ChannelListener, AutoCloseable {
 
     private volatile Set<String> lockedNodes = Set.of();
 
-    DutyElection(NodeTransport transport, NodeCalls calls, boolean hasConsole) {
+    DutyElection(NodeTransport transport, boolean hasConsole) {
         this.transport = transport;
-        this.calls = calls;
         this.hasConsole = hasConsole;
         sameKind = transport.open(hasConsole ? "duty-console" : "duty-api", this);
     }
@@ -64,11 +61,7 @@ final class DutyElection implements ChannelListener, AutoCloseable {
         if (isLocked != locked.contains(node.value())) {
             return isLocked;
         }
-        // A node that does not serve node calls runs an older release. It must have a console,
-        // because in that release only consoles run the management service.
-        boolean isPeer =
-                sameKind.isConnected(node) || (hasConsole && !calls.isReachable(node.value()));
-        return isPeer ? node.compareTo(transport.self()) < 0 : !hasConsole;
+        return sameKind.isConnected(node) ? node.compareTo(transport.self()) < 0 : !hasConsole;
     }
 
     @Override

@@ -28,8 +28,8 @@ final class RouteTest {
     record Move(long to) {}
 
     static final class Sample {
-        @Endpoint(route = "POST /released", action = "", summary = "", lenient = true)
-        List<?> released(
+        @Endpoint(route = "POST /defaults", action = "", summary = "")
+        List<?> defaults(
                 @Default("8") int queues,
                 @Default("") String body,
                 @Default("false") boolean preview) {
@@ -58,8 +58,8 @@ final class RouteTest {
     void readsUnambiguousSpellings() throws IOException {
         assertEquals(
                 "[2,'1.10',true]",
-                run("POST", "/released", "\uFEFF{'preview':'True','Queues':' 2','body':1.10}"));
-        assertEquals("[3,'',false]", run("POST", "/released", "{'preview':0,'queues':3.0}"));
+                run("POST", "/defaults", "\uFEFF{'preview':'True','Queues':' 2','body':1.10}"));
+        assertEquals("[3,'',false]", run("POST", "/defaults", "{'preview':0,'queues':3.0}"));
         query.put("name", "%DLQ%a/b");
         assertEquals(
                 "['%DLQ%a/b','VIEWER',[{'to':4}],{'a':'','A':'1'}]",
@@ -70,40 +70,48 @@ final class RouteTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"", "{'queues':null}", "{'comment':'x','previous':1,'reviewer':{}}"})
-    void releasedRoutesApplyDefaultsAndIgnoreUnknownFields(String json) throws IOException {
-        assertEquals("[8,'',false]", run("POST", "/released", json));
+    @ValueSource(strings = {"", "{'queues':null}"})
+    void appliesDefaults(String json) throws IOException {
+        assertEquals("[8,'',false]", run("POST", "/defaults", json));
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"preveiw", "previw", "isPreview", "preview ", "dryRun", "dry-run"})
-    void aMisspeltPreviewAppliesNothing(String field) {
-        assertRejected(field, "/released", "{'" + field + "':true}");
+    @ValueSource(strings = {"preveiw", "preview ", "dryRun", "comment"})
+    void refusesAnUnknownFieldByName(String field) {
+        assertRejected(field, "/defaults", "{'" + field + "':true}");
     }
 
     @ParameterizedTest
     @ValueSource(
             strings = {"'two'", "2.5", "'1.000'", "''", "true", "[2]", "4294967298", "1e999999999"})
     void rejectsNonIntegerValues(String value) {
-        assertRejected("queues", "/released", "{'queues':" + value + "}");
+        assertRejected("queues", "/defaults", "{'queues':" + value + "}");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"[]", "'text'", "{} {}", "{'a':1,'a':2}", "a=1", "{'a':1e99999999999}"})
     void rejectsBodyThatIsNotOneJsonObject(String json) {
-        assertRejected("The request", "/released", json);
+        assertRejected("The request", "/defaults", json);
     }
 
     @Test
     void namesTheField() {
-        assertRejected("\"body\"", "/released", "{'body':{'a':1}}");
-        assertRejected("\"preview\"", "/released", "{'preview':'maybe'}");
+        assertRejected("\"body\"", "/defaults", "{'body':{'a':1}}");
+        assertRejected("\"preview\"", "/defaults", "{'preview':'maybe'}");
         assertRejected("\"role\"", "/strict/a", "{}");
         assertRejected("\"topics\"", "/strict/a", "{'role':'viewer','topics':['a']}");
         assertRejected("\"to\"", "/strict/a", "{'role':'viewer','moves':[{}]}");
         assertRejected("\"comment\"", "/strict/a", "{'role':'viewer','comment':1}");
         query.put("selector", "a");
         assertRejected("JSON body", "/strict/a", "{'role':'viewer'}");
+    }
+
+    @Test
+    void aReadRefusesAnUnknownParameterByName() {
+        query.putAll(Map.of("items", "1", "limt", "1"));
+        ManagementException e =
+                assertThrows(ManagementException.class, () -> run("GET", "/list", ""));
+        assertTrue(e.getMessage().startsWith("Unknown field \"limt\""), e.getMessage());
     }
 
     @Test

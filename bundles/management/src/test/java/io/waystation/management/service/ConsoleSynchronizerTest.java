@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.waystation.management.core.audit.AuditEntry;
 import io.waystation.management.core.audit.AuditStore;
 import io.waystation.management.core.metadata.NodeMetadata;
-import io.waystation.management.core.rpc.NodeCalls;
 import io.waystation.spi.NodeId;
 import io.waystation.transport.TcpTransport;
 
@@ -33,12 +32,7 @@ final class ConsoleSynchronizerTest {
                 NodeMetadata metadata = NodeMetadata.standalone(data);
                 ConsoleSynchronizer consoles =
                         new ConsoleSynchronizer(
-                                metadata,
-                                transport,
-                                new DutyElection(
-                                        transport,
-                                        new NodeCalls(transport, true, () -> {}),
-                                        true))) {
+                                metadata, transport, new DutyElection(transport, true))) {
             AuditStore audit = consoles.audit();
             audit.append(ENTRY);
             audit.append(ENTRY);

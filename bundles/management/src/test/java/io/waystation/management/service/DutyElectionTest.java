@@ -2,7 +2,6 @@ package io.waystation.management.service;
 
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
-import io.waystation.management.core.rpc.NodeCalls;
 import io.waystation.spi.NodeId;
 import io.waystation.transport.TcpTransport;
 
@@ -22,12 +21,10 @@ final class DutyElectionTest {
             boolean firstHasConsole, boolean secondHasConsole, boolean firstWins) {
         try (TcpTransport second = transport("n2", 1);
                 TcpTransport first = transport("n1", second.port());
-                NodeCalls firstCalls = new NodeCalls(first, true, () -> {});
-                NodeCalls secondCalls = new NodeCalls(second, true, () -> {});
-                DutyElection n1 = new DutyElection(first, firstCalls, firstHasConsole);
-                DutyElection n2 = new DutyElection(second, secondCalls, secondHasConsole)) {
-            while (!firstCalls.isReachable("n2")
-                    || !secondCalls.isReachable("n1")
+                DutyElection n1 = new DutyElection(first, firstHasConsole);
+                DutyElection n2 = new DutyElection(second, secondHasConsole)) {
+            while (!first.isConnected(second.self())
+                    || !second.isConnected(first.self())
                     || n1.yieldsTo(second.self()) == firstWins
                     || n2.yieldsTo(first.self()) != firstWins) {
                 assertFalse(Thread.interrupted(), "the nodes did not agree on the expected winner");

@@ -32,7 +32,7 @@ final class Receipts {
     /** If only the response to a commit was lost, nothing shows that its receipt is obsolete. */
     private static final int INHERITED_MAX = 64;
 
-    /** Begins the value that follows an id. Release 1.0.0 takes it for one more id. */
+    /** Begins the value that follows an id. */
     private static final String FINGERPRINT = "#";
 
     private static final int FINGERPRINT_CHARS = 16;

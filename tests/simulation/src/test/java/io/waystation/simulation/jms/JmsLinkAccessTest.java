@@ -84,24 +84,6 @@ final class JmsLinkAccessTest {
     }
 
     @Test
-    void theReceivingNodeRefusesALinkInsteadOfForwardingIt() throws Exception {
-        NodeApi operator = node.api();
-        NodeApi administrator = nodes.administrator();
-        Map<String, String> elsewhere = Map.of("onNode", "earlier-release");
-        assertRestricted(() -> operator.put(QUEUE, elsewhere, link("payroll")));
-        assertTrue(lastAudit(administrator).path("result").asText().startsWith("NOT_ALLOWED"));
-        assertRestricted(() -> operator.put(QUEUE, elsewhere, Map.of("ROCKETMQTOPIC", "payroll")));
-
-        assertForwarded(() -> operator.put(QUEUE, elsewhere, Map.of("messagesMax", 5)));
-        assertForwarded(() -> administrator.put(QUEUE, elsewhere, link("payroll")));
-    }
-
-    private static void assertForwarded(Executable request) {
-        String refusal = String.valueOf(assertThrows(NodeApi.Refused.class, request).getMessage());
-        assertTrue(refusal.contains("earlier-release"), refusal);
-    }
-
-    @Test
     void thePreviewAndTheAuditNameWhoGainsAccessInBothDirections() throws Exception {
         NodeApi administrator = nodes.administrator();
         Map.of(

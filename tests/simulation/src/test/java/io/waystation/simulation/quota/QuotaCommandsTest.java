@@ -56,7 +56,7 @@ final class QuotaCommandsTest {
     }
 
     private List<String> listed() throws IOException {
-        return run("quota list")
+        return run("rate-limit list")
                 .lines()
                 .skip(1)
                 .map(row -> row.strip().replaceAll("\\s+", " "))
@@ -66,26 +66,26 @@ final class QuotaCommandsTest {
     @Test
     void setsListsAndDeletesQuotas() throws Exception {
         try (ApiPort _ = new ApiPort(node)) {
-            String printed = run("quota set ORDERS.IN --sender shop --rate 500");
+            String printed = run("rate-limit set ORDERS.IN --sender shop --rate 500");
             assertTrue(printed.contains("Each broker group allows this rate separately"), printed);
-            run("quota set * --sender * --rate 9");
-            run("quota set a|b%c --group billing --backlog 10000 --delay-seconds 60");
-            assertRefused("quota set orders --sender shop", "needs a rate or a threshold");
+            run("rate-limit set * --sender * --rate 9");
+            run("rate-limit set a|b%c --group billing --backlog 10000 --delay-seconds 60");
+            assertRefused("rate-limit set orders --sender shop", "needs a rate or a threshold");
             assertRefused(
-                    "quota set orders --sender shop --backlog 1",
+                    "rate-limit set orders --sender shop --backlog 1",
                     "Only a consumer group's rate limit");
             assertRefused(
-                    "quota set orders --sender shop --group g --rate 1", "mutually exclusive");
-            assertRefused("quota set orders --rate 1", "Missing required argument");
+                    "rate-limit set orders --sender shop --group g --rate 1", "mutually exclusive");
+            assertRefused("rate-limit set orders --rate 1", "Missing required argument");
             assertEquals(
                     List.of(
                             "CONSUME billing a|b%c 0 10000 60 IDLE 0 0",
                             "SEND * * 9 0 0 IDLE 0 0", "SEND shop ORDERS.IN 500 0 0 IDLE 0 0"),
                     listed());
 
-            run("quota delete * --sender *");
-            run("quota delete a|b%c --group billing");
-            assertRefused("quota delete ORDERS.IN --group shop", "no quota");
+            run("rate-limit delete * --sender *");
+            run("rate-limit delete a|b%c --group billing");
+            assertRefused("rate-limit delete ORDERS.IN --group shop", "no quota");
             assertEquals(List.of("SEND shop ORDERS.IN 500 0 0 IDLE 0 0"), listed());
         }
     }

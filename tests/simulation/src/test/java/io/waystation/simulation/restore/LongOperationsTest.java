@@ -1,7 +1,6 @@
 package io.waystation.simulation.restore;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -17,7 +16,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -156,46 +154,6 @@ final class LongOperationsTest {
 
             first.execute("node", "decommission", cluster.ids().getLast());
             assertTrue(first.execute("operation", "wait", newest(api, "id")).contains("DONE"));
-        }
-    }
-
-    @Test
-    void belowLevel4ARestartHoldsItsLockAndContinuesFromItsFile() throws Exception {
-        try (EmbeddedCluster cluster = start()) {
-            for (EmbeddedNode node : cluster.nodes) {
-                node.kill();
-                Path features = node.data().resolve("cluster.properties");
-                Files.writeString(
-                        features,
-                        Files.readString(features)
-                                .replaceAll("featureLevel=\\d+", "featureLevel=3"));
-            }
-            for (int node = 0; node < 3; node++) {
-                cluster.start(node);
-            }
-            awaitHealthy(cluster);
-            EmbeddedNode coordinator = cluster.nodes.getFirst();
-            Path file = coordinator.data().resolve("rolling-restart.json");
-            cluster.admin().post("/node-settings", CHANGE);
-            cluster.admin().post(APPLY, Map.of());
-            assertRefused(
-                    "in progress: Rolling restart",
-                    () -> cluster.nodes.getLast().api().post(APPLY, Map.of()));
-            Restores.restart(cluster, 1);
-            coordinator.kill();
-            assertTrue(Files.exists(file));
-
-            cluster.start(0);
-            EmbeddedNode last = cluster.nodes.getLast();
-            cluster.await("the next restart", last::isRestartRequested);
-            cluster.admin()
-                    .post(
-                            "/cluster/finalize-upgrade",
-                            Map.of("choices", Map.of("GRPC_NAMESPACES", "separate")));
-            assertRefused("Another node is coordinating", () -> last.api().post(APPLY, Map.of()));
-            Restores.restart(cluster, 2);
-            cluster.await("the end", () -> newest(coordinator.api(), "state").equals("DONE"));
-            assertFalse(Files.exists(file));
         }
     }
 }

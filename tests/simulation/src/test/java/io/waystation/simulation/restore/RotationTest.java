@@ -132,28 +132,6 @@ final class RotationTest {
     }
 
     @Test
-    void rotationsAndExpiringTokensNeedAFinalizedUpgrade() throws Exception {
-        try (EmbeddedCluster cluster = new EmbeddedCluster(directory, Shape.JOINED, 1, Map.of())) {
-            EmbeddedNode node = cluster.nodes.getFirst();
-            node.stop();
-            Path features = node.data().resolve("cluster.properties");
-            Files.writeString(
-                    features,
-                    Files.readString(features).replaceAll("featureLevel=\\d+", "featureLevel=3"));
-            cluster.start(0);
-            cluster.send("upgraded");
-            for (String route : List.of(SECRET, KEY, "/join-tokens")) {
-                assertRefused("requires feature level 4", () -> node.api().post(route, Map.of()));
-            }
-            cluster.admin()
-                    .post(
-                            "/cluster/finalize-upgrade",
-                            Map.of("choices", Map.of("GRPC_NAMESPACES", "separate")));
-            await(cluster, node.api().post(SECRET, Map.of()), "state", "DONE");
-        }
-    }
-
-    @Test
     void aBackupFromBeforeBothRotationsRestores() throws Exception {
         try (EmbeddedCluster cluster = new EmbeddedCluster(directory, Shape.JOINED, 1, Map.of())) {
             EmbeddedNode first = cluster.nodes.getFirst();

@@ -8,6 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.waystation.internal.access.ClientAccess;
 import io.waystation.internal.transport.NodeTransport;
+import io.waystation.management.core.metadata.NodeMetadata;
+import io.waystation.management.core.state.H2Database;
 import io.waystation.management.monitoring.alert.NodeAlarms;
 import io.waystation.simulation.embedded.ApiPort;
 import io.waystation.simulation.embedded.DataSearch;
@@ -230,53 +232,41 @@ final class SecretsAtRestTest {
         assertTrue(check.contains("were discarded: " + features), check);
     }
 
-    @ParameterizedTest
-    @EnumSource(names = {"STANDALONE", "JOINED"})
-    void finalizationEncryptsExistingSecrets(Shape shape) throws Exception {
-        try (EmbeddedCluster cluster = new EmbeddedCluster(directory, shape, 1, Map.of())) {
+    @Test
+    void theStartEncryptsThePlaintextSecretsOfAnOldHome() throws Exception {
+        try (EmbeddedCluster cluster =
+                new EmbeddedCluster(directory, Shape.STANDALONE, 1, Map.of())) {
             EmbeddedNode node = cluster.nodes.getFirst();
             node.stop();
-            Path features = node.data().resolve("cluster.properties");
-            Files.writeString(
-                    features,
-                    Files.readString(features).replaceAll("featureLevel=\\d+", "featureLevel=2"));
+            Files.deleteIfExists(node.data().resolve("metadata"));
+            Files.deleteIfExists(node.data().resolve("metadata.spare"));
             Files.deleteIfExists(keyFile(node));
-            cluster.start(0);
-            cluster.send("before");
-            storeSecrets(cluster);
-            awaitUser(cluster);
-            node.stop();
-            assertFalse(Files.exists(keyFile(node)));
-            String nodeKey = Credentials.read(node.data().resolve("client-keys")).secretKey();
-            assertTrue(
-                    DataSearch.filesWith(node.data(), SECRETS)
-                            .containsAll(
-                                    List.of(
-                                            "client-access",
-                                            "management/key-values",
-                                            "management/management.mv.db")));
+            try (H2Database rows = NodeMetadata.openDatabase(node.data().resolve("management"))) {
+                assertTrue(rows.update("insert into key_value_revision values (1)"));
+                assertTrue(
+                        rows.update(
+                                "insert into key_value values ('client-user.shop', ?)",
+                                USER_KEY + "  *=PUB "));
+            }
+            assertEquals(
+                    List.of("management/management.mv.db"),
+                    DataSearch.filesWith(node.data(), SECRETS));
 
             cluster.start(0);
             cluster.send("again");
-            cluster.admin().post("/cluster/finalize-upgrade", Map.of());
             cluster.await(
                     "the migration",
                     () ->
                             cluster.admin().get("/secrets").path("plaintextEntries").asInt() == 0
                                     && Files.notExists(node.data().resolve("client-keys")));
             node.stop();
-            // The manual names the controller's log as the place where earlier values stay.
-            assertEquals(
-                    List.of(),
-                    DataSearch.filesWith(node.data(), SECRETS).stream()
-                            .filter(file -> !file.startsWith("controller/"))
-                            .toList());
+            assertEquals(List.of(), DataSearch.filesWith(node.data(), SECRETS));
             cluster.start(0);
             awaitUser(cluster);
             assertEquals(List.of(), alarms(node));
 
             cluster.send("rotate");
-            replaceNodeKey(cluster, nodeKey);
+            replaceNodeKey(cluster, Credentials.read(etc(node, "client-keys")).secretKey());
             String replacement = Credentials.read(etc(node, "client-keys")).secretKey();
             node.stop();
             assertEquals(List.of(), DataSearch.filesWith(node.data(), List.of(replacement)));

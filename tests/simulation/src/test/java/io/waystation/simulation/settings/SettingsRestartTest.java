@@ -21,7 +21,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -92,7 +91,6 @@ final class SettingsRestartTest {
 
             assertTrue(awaitPhase(cluster, "IDLE").path("pending").isEmpty());
             assertFalse(cluster.nodes.stream().anyMatch(EmbeddedNode::isRestartRequested));
-            assertFalse(Files.exists(coordinator.data().resolve("rolling-restart.json")));
             assertEquals(
                     List.of("3", "3", "3"),
                     setting(api(cluster).get(PATH).path("settings"), "backup.keep")

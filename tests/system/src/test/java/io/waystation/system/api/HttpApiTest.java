@@ -141,7 +141,7 @@ final class HttpApiTest {
 
     @Test
     void managesTopicsGroupsAndMessages() {
-        admin.post("/topics", Map.of("name", "Orders", "queues", 1, "comment", "ignored"));
+        admin.post("/topics", Map.of("name", "Orders", "queues", 1));
         admin.post("/groups", Map.of("name", "Billing"));
         String id =
                 admin.post("/messages/Orders", Map.of("key", "k", "body", "text"))
@@ -175,21 +175,13 @@ final class HttpApiTest {
     }
 
     @Test
-    void aSendReportsItsUnknownFieldsAndNeverTakesThemForAnEmptyMessage() {
+    void aSendNeverTakesUnknownFieldsForAnEmptyMessage() {
         admin.post("/topics", Map.of("name", "Guessed", "queues", 1));
         ApiException refused =
                 assertThrows(
                         ApiException.class,
                         () -> admin.post("/messages/Guessed", Map.of("item", "ticket")));
-        assertTrue(refused.getMessage().contains("[item] are unknown"), refused.getMessage());
-
-        JsonNode sent = admin.post("/messages/Guessed", Map.of("body", "a", "delaySeconds", 5));
-        assertEquals("[\"delaySeconds\"]", sent.path("ignoredFields").toString());
-        assertEquals(
-                "[]",
-                admin.post("/messages/Guessed", Map.of("tag", "empty"))
-                        .path("ignoredFields")
-                        .toString());
+        assertTrue(refused.getMessage().contains("Unknown field \"item\""), refused.getMessage());
     }
 
     @Test

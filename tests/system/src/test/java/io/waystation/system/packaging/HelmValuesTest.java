@@ -9,6 +9,8 @@ import io.waystation.system.server.Prerequisites;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -73,6 +75,46 @@ final class HelmValuesTest {
     void aWrongValueFailsWithItsName() throws Exception {
         assertTrue(render(CHART, "--set storage.sise=1 || true").contains("sise"));
         assertTrue(render(CHART, "--set stopWaitSeconds=0 || true").contains("stopWaitSeconds"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "first,  first,  false, the pods run an earlier one",
+        "first,  first,  true,  the pods run an earlier one",
+        "last,   first,  false, --set finalized=true",
+        "last,   first,  true,  kind: StatefulSet",
+        "last,   last,   false, kind: StatefulSet",
+        "latest, first,  false, kind: StatefulSet"
+    })
+    void runningPodsRollOnlyFromTheLastReleaseFinalized(
+            String running,
+            String installed,
+            boolean isFinalized,
+            String expected,
+            @TempDir Path copy)
+            throws Exception {
+        Shell.HOST.run("cp -r $2/. \"$1\"", copy, CHART);
+        // Without a cluster, 'lookup' finds nothing, so this template passes its results.
+        Files.writeString(
+                copy.resolve("templates/check.yaml"),
+                """
+                {{- $last := dict "lifecycle" "hook" "readinessProbe" (dict "httpGet" (dict "path" "/health/ready?rollingUpdate")) }}
+                {{- $latest := dict "lifecycle" "hook" "readinessProbe" (dict "httpGet" (dict "path" "/health/ready")) }}
+                {{- $specs := dict }}
+                {{- range $name, $node := dict "first" dict "last" $last "latest" $latest }}
+                {{- $_ := set $specs $name (dict "template" (dict "spec" (dict "containers" (list $node)))) }}
+                {{- end }}
+                {{- $set := dict "metadata" (dict "name" "mq") "spec" $specs.%s }}
+                {{- $own := dict "metadata" (dict "name" "mq-5d8f7c") "data" (dict "spec" $specs.%s) }}
+                {{- $foreign := dict "metadata" (dict "name" "mq-db-5d8f7c") "data" (dict "spec" $specs.first) }}
+                {{- include "waystation.checkRelease" (dict "root" . "set" $set "revisions" (list $own $foreign)) }}
+                """
+                        .formatted(running, installed));
+
+        String output = render(copy, "--set finalized=" + isFinalized + " || true");
+
+        assertTrue(output.contains(expected), output);
+        assertEquals(!expected.startsWith("kind"), output.contains("Either stop all nodes"));
     }
 
     private static String render(Object chart, String options) throws Exception {

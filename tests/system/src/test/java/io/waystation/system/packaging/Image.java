@@ -39,7 +39,7 @@ record Image(Path directory, JsonNode config) {
 
     /** Returns the image of 1.1.0, the last release whose pods cannot delay their stop. */
     static Image previous() throws Exception {
-        return build(PreviousPackage.FIFTH.script(), "previous", "--fast");
+        return build(PreviousPackage.LATEST.script(), "previous", "--fast");
     }
 
     static Image build(String name, String... options) throws Exception {

@@ -107,7 +107,7 @@ final class FailingMasterTest {
         try (TestCluster nodes = new TestCluster(PROCESS, 1, "sync", Map.of())) {
             start(nodes);
             nodes.run("n1", "topic", "create", LIMITED_TOPIC);
-            nodes.run("n1", "quota", "set", LIMITED_TOPIC, "--sender", "*", "--rate", "1");
+            nodes.run("n1", "rate-limit", "set", LIMITED_TOPIC, "--sender", "*", "--rate", "1");
             AtomicLong accepted = new AtomicLong();
             AtomicLong failed = new AtomicLong();
             try (RocketClient client = ClientVersion.V5_5_0.connect(nodes.cluster().nameServers());

@@ -65,7 +65,9 @@ final class SiteUpgradeTest {
                 nodes.install("w", Release.CURRENT);
                 nodes.install("b1", Release.CURRENT);
                 Outcome early = nodes.attempt("b1", nodes.finalization("b1", REFUSE));
-                assertTrue(early.err().contains("Site a runs an earlier release"), early::toString);
+                assertTrue(
+                        early.err().contains("Site a does not run this release yet"),
+                        early::toString);
                 // A restart of the primary could cause a failover, which loses the mirror's lag.
                 switchOver(nodes, "b", load);
                 nodes.install("a1", Release.CURRENT);

@@ -3,7 +3,6 @@ package io.waystation.system.release;
 import com.fasterxml.jackson.databind.JsonNode;
 
 import java.io.IOException;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.function.BiConsumer;
 
@@ -49,13 +48,10 @@ final class WriteRequests {
         }
     }
 
-    /** Posts a request with an additional unknown field, which every release must ignore. */
     private void post(String path, Map<String, ?> fields) throws IOException, InterruptedException {
-        Map<String, Object> body = new HashMap<>(fields);
-        body.put("comment", "ticket 4711");
         responses.accept(
                 "POST " + path + (fields.containsKey("preview") ? " preview $" : " $"),
-                api.post(path.replace("{name}", name), body));
+                api.post(path.replace("{name}", name), fields));
     }
 
     private void delete(String path) throws IOException, InterruptedException {

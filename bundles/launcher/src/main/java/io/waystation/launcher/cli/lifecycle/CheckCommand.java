@@ -63,7 +63,7 @@ final class CheckCommand extends ConsoleCommand {
         out.flush();
     }
 
-    /** Prints nothing for the preview of a repair, a witness, or a node of an earlier release. */
+    /** Prints nothing for the preview of a repair, or for a witness. */
     private static void describeSite(JsonNode report, PrintWriter out) {
         boolean isAutomatic = report.path("automaticSiteFailover").asBoolean();
         String failover = isAutomatic ? "automatic" : "manual";

@@ -41,7 +41,7 @@ final class FinalizeOptions {
     JsonNode finalizeUpgrade(ApiClient client, List<String> ignoredNodes) {
         Map<String, Object> body = new HashMap<>();
         body.put("ignoreNodes", String.join(",", ignoredNodes));
-        // A node of the previous release rejects this field.
+        // A node of release 1.2.0 rejects this field.
         if (isGiven()) {
             body.put("choices", answers);
         }

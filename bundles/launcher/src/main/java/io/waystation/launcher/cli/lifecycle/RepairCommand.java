@@ -12,7 +12,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 
 /** The {@code waystation cluster repair} command. */
@@ -64,23 +63,8 @@ final class RepairCommand extends ConsoleCommand {
 
     private void apply(OperationWait wait) {
         JsonNode plan = wait.session().post(PATH, Map.of("belowMinZones", belowMinZones));
-        if (plan.path("steps").isEmpty()) {
-            return;
-        }
-
-        if (plan.has("operation")) {
+        if (!plan.path("steps").isEmpty()) {
             JsonNode _ = wait.operation(plan.path("operation").asText());
-            return;
-        }
-        // A node of an earlier release advances the repair only during a request.
-        JsonNode rest =
-                wait.until(
-                        session -> session.post(PATH, Map.of("belowMinZones", belowMinZones)),
-                        each -> each.path("steps").isEmpty(),
-                        _ -> List.of());
-        if (!rest.path("steps").isEmpty()) {
-            throw new StartException(
-                    "The repair is not complete. Run the command again to continue it.");
         }
     }
 }

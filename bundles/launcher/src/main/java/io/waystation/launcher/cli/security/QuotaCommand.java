@@ -22,7 +22,6 @@ import java.util.Map;
  */
 @Command(
         name = "rate-limit",
-        aliases = "quota",
         description =
                 "Manages rate limits, which each broker group applies separately, and the lag"
                         + " thresholds of consumer groups.",

@@ -25,8 +25,7 @@ public record ConfigurationApi(ClusterConfiguration configuration) {
     @Endpoint(
             route = "POST /configuration",
             action = "CHANGE_CONFIGURATION",
-            summary = "Changes revision 'seen' and returns the new 'revision', or previews that",
-            lenient = true)
+            summary = "Changes revision 'seen' and returns the new 'revision', or previews that")
     Object change(
             Map<String, String> changes,
             @Nullable Long seen,
@@ -45,8 +44,7 @@ public record ConfigurationApi(ClusterConfiguration configuration) {
     @Endpoint(
             route = "POST /configuration/roll-back",
             action = "CHANGE_CONFIGURATION",
-            summary = "Restores revision 'to' and returns the new 'revision', or previews that",
-            lenient = true)
+            summary = "Restores revision 'to' and returns the new 'revision', or previews that")
     Object rollBack(
             long to,
             @Nullable Long seen,

@@ -19,7 +19,7 @@ public record NodePort(String node, String protocol, State state, String address
         FAILED,
         /** The node runs no protocol plugin, or lacks the name server role. */
         NONE,
-        /** The node did not respond, or runs an earlier release. */
+        /** The node did not respond. */
         UNKNOWN
     }
 

@@ -21,8 +21,8 @@ import java.util.stream.Stream;
 
 /**
  * Exchanges {@link RulesReport}s with the other nodes of this site, and passes on those of the
- * other site, which only one node receives. A node of an earlier release does not open the channel.
- * Thread-safe, but {@link #publish} must be called by one thread at a time.
+ * other site, which only one node receives. Thread-safe, but {@link #publish} must be called by one
+ * thread at a time.
  */
 final class RulesExchange implements ChannelListener, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RulesExchange.class);

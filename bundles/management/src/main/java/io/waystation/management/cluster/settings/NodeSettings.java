@@ -33,7 +33,6 @@ import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -180,7 +179,6 @@ public final class NodeSettings {
         changes.forEach((key, text) -> {
             check(key, text, policy.apply(key));
             EnteredAge.checkSetting(key, text);
-            // The file gets plain numbers, which the previous release can read as well.
             normalized.put(
                     key,
                     SettingsCatalog.find(key)
@@ -217,7 +215,7 @@ public final class NodeSettings {
         for (String node : selected) {
             Outcome outcome = call(node, SettingsAgent.CHECK, edit);
             changes.addAll(outcome.changes());
-            effects.addAll(Objects.requireNonNullElse(outcome.effects(), List.of()));
+            effects.addAll(outcome.effects());
             if (outcome.needsRestart()) {
                 restart.add(node);
             }

@@ -12,7 +12,6 @@ import io.waystation.management.core.rpc.NodeCalls;
 import io.waystation.management.core.state.LocalSettings;
 import io.waystation.spi.text.Text;
 
-import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -53,8 +52,8 @@ public final class SettingsAgent {
 
     record Edit(Map<String, String> changes, String user) {}
 
-    /** The result of an edit. Its effects are null from an earlier release. */
-    record Outcome(List<Difference> changes, boolean needsRestart, @Nullable List<Text> effects) {}
+    /** The result of an edit. */
+    record Outcome(List<Difference> changes, boolean needsRestart, List<Text> effects) {}
 
     private final LocalSettings settings;
     private final String node;

@@ -53,7 +53,7 @@ public final class AuditExchange implements ChannelListener, AutoCloseable {
     /**
      * A message of the audit log exchange. It is either an offer, which advertises the sender's
      * log, or a request for records. The {@link ResultCodes} of its records follow it as JSON
-     * strings, which earlier releases do not read.
+     * strings.
      *
      * @param number in an offer, the sequence number of the log's last record; in a request, the
      *     sequence number of the first requested record

@@ -28,9 +28,7 @@ public record Account(
 
     static final String KEY = DocumentType.ACCOUNT.key();
 
-    /**
-     * The prefix of accounts with limited roles, for which earlier releases must find no account.
-     */
+    /** The prefix of accounts with limited roles. */
     static final String LIMITED_KEY = DocumentType.LIMITED_ACCOUNT.key();
 
     private static final String SEPARATOR = " ";

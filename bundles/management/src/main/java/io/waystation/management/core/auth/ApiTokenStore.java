@@ -35,7 +35,7 @@ public record ApiTokenStore(KeyValueCache store) {
     private static final int SECRET_BYTES = 32;
     private static final String KEY = DocumentType.API_TOKEN.key();
 
-    /** The prefix of tokens with limited roles, which earlier releases must not find. */
+    /** The prefix of tokens with limited roles. */
     private static final String LIMITED_KEY = DocumentType.LIMITED_TOKEN.key();
 
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,49}");

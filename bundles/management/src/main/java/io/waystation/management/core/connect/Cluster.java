@@ -18,7 +18,6 @@ import io.waystation.management.Rejection;
 import io.waystation.management.Resource;
 import io.waystation.management.core.connect.Omissions.Tracked;
 import io.waystation.wire.Credentials;
-import io.waystation.wire.ResponseCode;
 import io.waystation.wire.body.SubscriptionGroupConfig;
 import io.waystation.wire.body.TopicConfig;
 import io.waystation.wire.net.RemotingOptions;
@@ -161,46 +160,6 @@ public final class Cluster implements AutoCloseable {
     public ManagementException absent(Rejection notFound, String name) {
         brokerGroups().confirmAbsent(name);
         return notFound.exception(name);
-    }
-
-    /**
-     * Sends a request to a broker group's master. Returns empty if that runs an earlier release,
-     * which does not know the request.
-     */
-    public <T> Optional<T> requestIfSupported(
-            String brokerGroup, Function<GroupTopics, T> request) {
-        return ifSupported(admin().topicsOf(brokerGroup), request);
-    }
-
-    /** Like {@link #requestIfSupported}, for a master that is already known. */
-    public static <T> Optional<T> ifSupported(
-            GroupTopics master, Function<GroupTopics, T> request) {
-        try {
-            return Optional.of(request.apply(master));
-        } catch (WaystationException e) {
-            if (e.responseCode() != ResponseCode.REQUEST_CODE_NOT_SUPPORTED) {
-                throw e;
-            }
-            return Optional.empty();
-        }
-    }
-
-    /**
-     * Sends a request to a broker group's master, and explains the refusal of an earlier release.
-     */
-    public <T> T request(String brokerGroup, Function<GroupTopics, T> request) {
-        return request(admin().topicsOf(brokerGroup), request);
-    }
-
-    /** Like {@link #request(String, Function)}, for a master that is already known. */
-    public static <T> T request(GroupTopics master, Function<GroupTopics, T> request) {
-        return ifSupported(master, request)
-                .orElseThrow(() ->
-                        Reason.FAILED.because(
-                                "MASTER_LACKS_REQUEST",
-                                "The master of broker group {0} runs an earlier release,"
-                                        + " which cannot do this. Upgrade that node",
-                                master.name()));
     }
 
     /** Returns all topics, including system, retry and dead-letter topics, sorted by name. */

@@ -22,7 +22,7 @@ import java.util.stream.Stream;
  * @param id the correlation id, chosen by the caller and repeated in the response
  * @param name the call's name in a request, or the {@link Reason} in an error
  * @param body the request, the response, or the error message
- * @param codes the {@link Text#codes} of a body that is a text; earlier releases send none
+ * @param codes the {@link Text#codes} of a body that is a text
  */
 record CallMessage(
         Kind kind,

@@ -48,7 +48,6 @@ import java.util.stream.Stream;
  * <p>A request is delivered at most once. The transport authenticates nodes with the cluster
  * secret, and the calling node is responsible for authorizing its user. Without a secret any local
  * process could pose as a node, so only {@linkplain NodeCall#readOnly read-only} calls are served.
- * A node of an earlier release does not open the channel, so nothing is sent to it.
  */
 @Component(
         service = NodeCalls.class,
@@ -143,7 +142,7 @@ public final class NodeCalls implements ChannelListener, AutoCloseable {
 
     /**
      * Returns whether the given node can be called. This is true for the local node, and for a
-     * connected node whose release supports node calls.
+     * connected node.
      */
     public boolean isReachable(String node) {
         NodeId id = new NodeId(node);
@@ -222,9 +221,7 @@ public final class NodeCalls implements ChannelListener, AutoCloseable {
         try {
             if (!channel.join().isConnected(node) || !channel.join().send(node, request.encode())) {
                 throw Reason.FAILED.because(
-                        "NODE_CALL_NOT_SENT",
-                        "Node {0} is unreachable, overloaded or runs an earlier release",
-                        node);
+                        "NODE_CALL_NOT_SENT", "Node {0} is unreachable or overloaded", node);
             }
             return response.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException e) {

@@ -7,7 +7,6 @@ import io.waystation.controller.ControllerState;
 import io.waystation.controller.GroupRecord;
 import io.waystation.controller.PortAllocator;
 import io.waystation.controller.admin.ControllerView;
-import io.waystation.internal.cluster.ClusterUpgrade;
 import io.waystation.internal.replication.ZonePolicy;
 import io.waystation.internal.route.ClientZones;
 import io.waystation.internal.topology.NodeInfo;
@@ -52,7 +51,6 @@ public final class LayoutReader {
     private final GroupReader groups;
     private final NodeCalls calls;
     private final LocalNode self;
-    private final ClusterUpgrade upgrade;
     private final NodeAlarms alarms;
     private final NodeProbes probes;
 
@@ -61,7 +59,6 @@ public final class LayoutReader {
             GroupReader groups,
             NodeCalls calls,
             LocalNode self,
-            ClusterUpgrade upgrade,
             NodeAlarms alarms,
             NodeProbes probes) {
         this.probes = probes;
@@ -70,7 +67,6 @@ public final class LayoutReader {
         this.groups = groups;
         this.calls = calls;
         this.self = self;
-        this.upgrade = upgrade;
     }
 
     /**
@@ -145,10 +141,6 @@ public final class LayoutReader {
                 .toList();
     }
 
-    int featureLevel() {
-        return upgrade.status(Set.of()).featureLevel();
-    }
-
     ClusterLayout layout(GroupReader.Reading reading) {
         ControllerView view = reading.view();
         ControllerState state = view == null ? ControllerState.EMPTY : view.state();
@@ -187,7 +179,7 @@ public final class LayoutReader {
                 isEligible(id, state));
     }
 
-    private Member unreachable(String id, ControllerState state) {
+    private static Member unreachable(String id, ControllerState state) {
         boolean isEligible = isEligible(id, state);
         NodeInfo known = state.topology().nodes().get(new NodeId(id));
         if (known != null) {
@@ -198,17 +190,7 @@ public final class LayoutReader {
                     Health.UNREACHABLE,
                     isEligible);
         }
-        // A node that supports only feature level 1 cannot respond to probes. Treat it as up,
-        // with the default roles of that release.
-        boolean isFirstRelease =
-                upgrade.status(Set.of()).nodes().stream()
-                        .anyMatch(node -> node.node().equals(id) && node.supportedLevel() == 1);
-        return new Member(
-                id,
-                "",
-                List.of("nameserver", "broker"),
-                isFirstRelease ? Health.UP : Health.UNREACHABLE,
-                false);
+        return new Member(id, "", List.of("nameserver", "broker"), Health.UNREACHABLE, false);
     }
 
     private static GroupLayout standalone(BrokerGroup group) {

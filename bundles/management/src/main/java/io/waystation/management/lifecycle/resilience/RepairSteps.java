@@ -97,10 +97,6 @@ record RepairSteps(LayoutReader reader, ClusterConfiguration configuration, Node
         if (repair.current().nodes().size() == 1) {
             return Finding.Kind.STANDALONE.of("", List.of()).message();
         }
-        if (reader.featureLevel() == 1) {
-            return "A repair requires feature level 2. Upgrade all nodes, then run 'waystation"
-                    + " cluster finalize-upgrade'.";
-        }
         if (repair.needsZoneChoice() && belowMinZones.isEmpty()) {
             return "The replicas are in two zones. Choose what the surviving zone does with"
                     + " belowMinZones (--below-min-zones): 'degrade' keeps writing, 'refuse'"

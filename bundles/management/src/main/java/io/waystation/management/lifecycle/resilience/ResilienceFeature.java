@@ -1,6 +1,5 @@
 package io.waystation.management.lifecycle.resilience;
 
-import io.waystation.internal.cluster.ClusterUpgrade;
 import io.waystation.management.core.connect.Cluster;
 import io.waystation.management.core.connect.GroupReader;
 import io.waystation.management.core.feature.LocalNode;
@@ -35,7 +34,6 @@ public final class ResilienceFeature implements ManagementFeature {
                         node.get(GroupReader.class),
                         node.get(NodeCalls.class),
                         node.get(LocalNode.class),
-                        node.get(ClusterUpgrade.class),
                         node.get(NodeAlarms.class),
                         node.get(NodeProbes.class)));
     }

@@ -64,7 +64,7 @@ public record InstalledStrategy(String name, List<String> nodes, int membersMax)
         try {
             offers = calls.call(node, NodeAgent.STRATEGIES, "").strategies();
         } catch (ManagementException e) {
-            // The previous release cannot list them. The preview of a group still probes the node.
+            // Its failure must not hide the built-in ones. The preview of a group probes the node.
             offers =
                     SHIPPED.stream()
                             .map(name -> new StrategyOffer(name, Integer.MAX_VALUE, true))

@@ -67,7 +67,7 @@ public final class NodeLifecycle {
                 Nodes.SEE_NODES, () -> TopologyReport.of(access.state(), access::isReachable));
     }
 
-    /** Returns the topology, or an empty one on a standalone node and below feature level 2. */
+    /** Returns the topology, or an empty one on a standalone node and while the cluster forms. */
     public TopologyReport topologyOrNone() {
         return context.read(
                 Nodes.SEE_NODES,
@@ -181,8 +181,8 @@ public final class NodeLifecycle {
 
     /**
      * Returns the id of the named node, or throws NOT_FOUND. It searches the node list rather than
-     * the controller's topology, because a node that was retired before the upgrade to feature
-     * level 2 has never registered in the topology.
+     * the controller's topology, because a node that has never run has not registered in the
+     * topology.
      */
     private NodeId known(String name) {
         if (nodes.list().stream().noneMatch(node -> node.id().equals(name))) {

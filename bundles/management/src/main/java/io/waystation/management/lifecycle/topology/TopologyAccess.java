@@ -54,15 +54,12 @@ public record TopologyAccess(
                                                 + " setup'"));
         if (view.state().topology().isEmpty()) {
             throw Reason.INVALID.because(
-                    "NO_TOPOLOGY",
-                    "The controller has no topology yet. It requires feature level 2: start all"
-                            + " nodes and, after an upgrade, run 'waystation cluster"
-                            + " finalize-upgrade'");
+                    "NO_TOPOLOGY", "The controller has no topology yet. Start all nodes");
         }
         return view.state();
     }
 
-    /** Returns the controller's state; empty on a standalone node and below feature level 2. */
+    /** Returns the controller's state; empty on a standalone node and while the cluster forms. */
     Optional<ControllerState> stateWithTopology() {
         return controller
                 .view()

@@ -9,7 +9,7 @@ import java.util.List;
 /**
  * The state of a rolling upgrade, as the console and the HTTP API present it.
  *
- * @param clusterId empty at feature level 1
+ * @param clusterId empty while this node has not joined its cluster
  * @param featureLevel the level that is active on this node
  * @param supportedLevel the highest level of this node's release
  * @param blockers the reasons why the upgrade cannot be finalized now; empty if it can

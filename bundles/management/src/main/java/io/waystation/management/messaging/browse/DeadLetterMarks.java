@@ -1,6 +1,7 @@
 package io.waystation.management.messaging.browse;
 
 import io.waystation.client.Failure;
+import io.waystation.client.GroupTopics;
 import io.waystation.client.Puller;
 import io.waystation.client.WaystationException;
 import io.waystation.management.ManagementException;
@@ -13,12 +14,10 @@ import io.waystation.wire.message.Names;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 
 /**
- * Reads and sets the marks of the dead letters that were redelivered, resent or discarded. A master
- * of an earlier release has only the console's consumer offset in each queue. Thread-safe; calls
- * block.
+ * Reads and sets the marks of the dead letters that were redelivered, resent or discarded.
+ * Thread-safe; calls block.
  */
 record DeadLetterMarks(Cluster cluster, String group) {
 
@@ -33,28 +32,21 @@ record DeadLetterMarks(Cluster cluster, String group) {
     }
 
     List<QueueRange> pending(MessageQueue queue) {
-        return pendingAtMaster(queue)
-                .orElseGet(() -> Map.of(offset(queue), puller().maxOffset(queue)))
-                .entrySet()
-                .stream()
+        return pendingOffsets(queue).entrySet().stream()
                 .map(range -> new QueueRange(queue, range.getKey(), range.getValue()))
                 .filter(range -> !range.isEmpty())
                 .toList();
     }
 
-    private Optional<Map<Long, Long>> pendingAtMaster(MessageQueue queue) {
+    private Map<Long, Long> pendingOffsets(MessageQueue queue) {
         try {
-            return cluster.requestIfSupported(
-                    queue.brokerName(),
-                    master ->
-                            master.pendingDeadLetters(
-                                    Cluster.CONSOLE_GROUP, group, queue.queueId()));
+            return master(queue).pendingDeadLetters(Cluster.CONSOLE_GROUP, group, queue.queueId());
         } catch (WaystationException e) {
             if (e.failure() != Failure.UNAVAILABLE) {
                 throw e;
             }
             // A slave still serves the messages and the offset. A master checks each redelivery.
-            return Optional.empty();
+            return Map.of(puller().committed(queue).orElse(0), puller().maxOffset(queue));
         }
     }
 
@@ -83,19 +75,12 @@ record DeadLetterMarks(Cluster cluster, String group) {
                 queues().stream().map(queue -> new QueueRange(queue, 0, Long.MAX_VALUE)).toList());
     }
 
-    /** Marks a range. Below feature level 4, returns false if an older dead letter is pending. */
+    /** Marks a range. Returns false if the master can mark only the oldest pending dead letters. */
     boolean mark(QueueRange range) {
         MessageQueue queue = range.queue();
-        return cluster.requestIfSupported(
-                        queue.brokerName(),
-                        master ->
-                                master.markDeadLetters(
-                                        Cluster.CONSOLE_GROUP,
-                                        group,
-                                        queue.queueId(),
-                                        range.from(),
-                                        range.to()))
-                .orElseGet(() -> advanceIfOldest(range));
+        return master(queue)
+                .markDeadLetters(
+                        Cluster.CONSOLE_GROUP, group, queue.queueId(), range.from(), range.to());
     }
 
     /** Marks a range, and fails if another run has already done that. */
@@ -111,17 +96,8 @@ record DeadLetterMarks(Cluster cluster, String group) {
                 "DEAD_LETTERS_IN_USE", "Another user is processing the same dead letters");
     }
 
-    private boolean advanceIfOldest(QueueRange range) {
-        long offset = offset(range.queue());
-        boolean isOldest = puller().count(range.queue(), offset, range.from()) == 0;
-        if (isOldest && offset < range.to()) {
-            puller().commit(range.queue(), range.to());
-        }
-        return isOldest;
-    }
-
-    private long offset(MessageQueue queue) {
-        return puller().committed(queue).orElse(0);
+    GroupTopics master(MessageQueue queue) {
+        return cluster.admin().topicsOf(queue.brokerName());
     }
 
     private Puller puller() {

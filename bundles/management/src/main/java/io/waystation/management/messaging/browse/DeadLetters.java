@@ -72,7 +72,7 @@ public final class DeadLetters {
     }
 
     private static Map<String, String> count(GroupTopics master) {
-        return Cluster.request(master, each -> each.countDeadLetters(Cluster.CONSOLE_GROUP));
+        return master.countDeadLetters(Cluster.CONSOLE_GROUP);
     }
 
     private RedeliveryRun prepare(String group, DeadLetterSelection selection) {

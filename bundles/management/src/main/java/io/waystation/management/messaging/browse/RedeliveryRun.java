@@ -1,5 +1,6 @@
 package io.waystation.management.messaging.browse;
 
+import io.waystation.client.GroupTopics;
 import io.waystation.client.WaystationException;
 import io.waystation.management.ClientErrors;
 import io.waystation.management.ManagementException;
@@ -68,7 +69,7 @@ final class RedeliveryRun {
                     if (!soFar.obstacle().isEmpty()) {
                         throw new ManagementException(Reason.INVALID, soFar.obstacle());
                     }
-                    // The master marks what it copies, except in a repeat or an earlier release.
+                    // The master marks what it copies, except in a repeat.
                     // Skipped dead letters must stay pending.
                     if (skipped() == skippedBefore) {
                         marks.pendingIn(List.of(batch)).forEach(marks::mark);
@@ -102,25 +103,18 @@ final class RedeliveryRun {
     /** Has the master process the start of a range, and returns the offset at which to continue. */
     private long copyBatch(QueueRange range, boolean isPreview) {
         MessageQueue queue = range.queue();
+        GroupTopics master = marks.master(queue);
         Map<String, String> response =
                 new HashMap<>(
-                        marks.cluster()
-                                .request(
-                                        queue.brokerName(),
-                                        master ->
-                                                isPreview || selection.again()
-                                                        ? master.redeliver(
-                                                                group,
-                                                                queue.queueId(),
-                                                                range.from(),
-                                                                range.to(),
-                                                                isPreview)
-                                                        : master.redeliverOnce(
-                                                                Cluster.CONSOLE_GROUP,
-                                                                group,
-                                                                queue.queueId(),
-                                                                range.from(),
-                                                                range.to())));
+                        isPreview || selection.again()
+                                ? master.redeliver(
+                                        group, queue.queueId(), range.from(), range.to(), isPreview)
+                                : master.redeliverOnce(
+                                        Cluster.CONSOLE_GROUP,
+                                        group,
+                                        queue.queueId(),
+                                        range.from(),
+                                        range.to()));
         long next = Long.parseLong(Objects.requireNonNull(response.remove("next")));
         response.forEach((outcome, count) -> counts.merge(outcome, Long.valueOf(count), Long::sum));
         return next;

@@ -13,11 +13,6 @@ public record Attributes(JmsFields item) {
         return ((Number) get(name)).longValue();
     }
 
-    /** Returns a count that a broker of an earlier release omits, because it is always 0 there. */
-    public long numberOrZero(String name) {
-        return item.get(JmsField.PROPERTIES).containsKey(name) ? number(name) : 0;
-    }
-
     public String text(String name) {
         return get(name).toString();
     }

@@ -23,7 +23,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 
 /** Sends management commands to the JMS home group, and translates its errors. Thread-safe. */
 public record JmsCalls(Cluster cluster) {
@@ -41,29 +40,13 @@ public record JmsCalls(Cluster cluster) {
         return all;
     }
 
-    /**
-     * Returns the figures of one destination or of all; none if the master's release is too old.
-     */
+    /** Returns the figures of one destination or of all. */
     Map<JmsAddress, JmsFigures> measure(@Nullable JmsAddress only) {
         Map<JmsAddress, JmsFigures> figures = new HashMap<>();
         JmsFields request = new JmsFields().with(JmsField.DESTINATION, only);
-        List<JmsFields> items =
-                ifSupported(() -> list(JmsCommand.MEASURE_DESTINATIONS, request), List.of());
+        List<JmsFields> items = list(JmsCommand.MEASURE_DESTINATIONS, request);
         items.forEach(item -> figures.put(item.get(JmsField.DESTINATION), JmsFigures.of(item)));
         return figures;
-    }
-
-    /** Returns the result of a call, or the fallback if the master's release lacks the command. */
-    public static <T> T ifSupported(Supplier<T> call, T fallback) {
-        try {
-            return call.get();
-        } catch (ManagementException e) {
-            if (!(e.getCause() instanceof WaystationException cause
-                    && cause.responseCode() == JmsError.UNSUPPORTED.code())) {
-                throw e;
-            }
-            return fallback;
-        }
     }
 
     public JmsFields call(JmsCommand command, JmsFields request) {

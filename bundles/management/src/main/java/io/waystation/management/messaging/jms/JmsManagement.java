@@ -354,19 +354,14 @@ public final class JmsManagement {
             action = "SEE_JMS",
             summary = "Lists the subscriptions to a topic")
     public List<JmsSubscription> subscriptions(String topic) {
-        // A broker of an earlier release lists the subscriptions of all topics.
-        return context
-                .on(Resource.destination(topic))
+        return context.on(Resource.destination(topic))
                 .read(
                         SEE_JMS,
                         () ->
                                 list(
                                         JmsCommand.LIST_SUBSCRIPTIONS,
                                         request(DestinationKind.TOPIC, topic),
-                                        JmsSubscription::of))
-                .stream()
-                .filter(each -> each.topic().equals(topic))
-                .toList();
+                                        JmsSubscription::of));
     }
 
     /** Deletes a durable subscription. Fails with CONFLICT while it has consumers. */

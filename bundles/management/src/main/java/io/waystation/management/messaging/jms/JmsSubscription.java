@@ -35,6 +35,6 @@ public record JmsSubscription(
                 item.get(JmsField.SELECTOR),
                 values.number("depth"),
                 values.number("consumers"),
-                values.numberOrZero("dropped"));
+                values.number("dropped"));
     }
 }

@@ -150,8 +150,7 @@ public final class Quarantines {
     @Endpoint(
             route = "POST /quarantine/{name}/republish",
             action = "REPUBLISH_QUARANTINE",
-            summary = "Republishes a page of messages; continue from 'next' until it is -1",
-            lenient = true)
+            summary = "Republishes a page of messages; continue from 'next' until it is -1")
     public Republished republish(
             String id, @Default("0") long from, @Default("false") boolean preview) {
         Supplier<Republished> work =
@@ -211,8 +210,7 @@ public final class Quarantines {
     @Endpoint(
             route = "DELETE /quarantine/{name}",
             action = "REMOVE_QUARANTINE",
-            summary = "Deletes a quarantined tail or store permanently",
-            lenient = true)
+            summary = "Deletes a quarantined tail or store permanently")
     public void remove(String id, @Default("false") boolean acceptLoss) {
         context.change(
                 REMOVE_QUARANTINE,

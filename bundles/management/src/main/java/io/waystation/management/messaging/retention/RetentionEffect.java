@@ -77,7 +77,6 @@ public record RetentionEffect(
                 names.apply("refused"));
     }
 
-    /** A master of 1.0.0 reports no limits. */
     private static List<LimitChange> limitChanges(Collection<Map<String, String>> responses) {
         Map<List<String>, Set<String>> topics = new LinkedHashMap<>();
         for (Map<String, String> fields : responses) {

@@ -21,8 +21,7 @@ import java.util.function.UnaryOperator;
  * @param resumeBacklogs the topics and consumer groups of those messages, as English text
  * @param confirmUnread the number of unread messages that confirming the limits would delete
  * @param confirmBacklogs the topics and consumer groups of those messages, as English text
- * @param retentionHours the age at which unread messages are deleted; 0 if they stay. This and the
- *     following fields are -1 if the master is of an earlier release
+ * @param retentionHours the age at which unread messages are deleted; 0 if they stay
  * @param consumedHours the age at which consumed messages are deleted; 0 if they stay
  * @param retentionBytes the size limit in force; 0 if there is none
  * @param diskPercentMax the value of {@code broker.retention.diskPercent} in force
@@ -51,7 +50,6 @@ public record RetentionReport(
     static RetentionReport of(String group, Map<String, String> fields) {
         UnaryOperator<String> text = name -> Objects.requireNonNull(fields.get(name), name);
         ToLongFunction<String> number = name -> Long.parseLong(text.apply(name));
-        ToLongFunction<String> optional = name -> Long.parseLong(fields.getOrDefault(name, "-1"));
         return new RetentionReport(
                 group,
                 number.applyAsLong("diskPercent"),
@@ -63,14 +61,13 @@ public record RetentionReport(
                 text.apply("releaseBacklogs"),
                 number.applyAsLong("resumeUnread"),
                 text.apply("resumeBacklogs"),
-                // A master of an earlier release has nothing to confirm.
-                Long.parseLong(fields.getOrDefault("confirmUnread", "0")),
-                fields.getOrDefault("confirmBacklogs", ""),
-                optional.applyAsLong("retentionHours"),
-                optional.applyAsLong("consumedHours"),
-                optional.applyAsLong("retentionBytes"),
-                optional.applyAsLong("diskPercentMax"),
-                optional.applyAsLong("reclaimPendingBytes"),
-                optional.applyAsLong("reclaimedBytes"));
+                number.applyAsLong("confirmUnread"),
+                text.apply("confirmBacklogs"),
+                number.applyAsLong("retentionHours"),
+                number.applyAsLong("consumedHours"),
+                number.applyAsLong("retentionBytes"),
+                number.applyAsLong("diskPercentMax"),
+                number.applyAsLong("reclaimPendingBytes"),
+                number.applyAsLong("reclaimedBytes"));
     }
 }

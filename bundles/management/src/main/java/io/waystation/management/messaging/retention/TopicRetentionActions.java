@@ -233,7 +233,7 @@ public final class TopicRetentionActions {
         return effect;
     }
 
-    /** A single policy has the fields that masters of 1.0.0 read. */
+    /** Returns the fields of the request to the masters. */
     private Map<String, String> request(List<TopicPolicy> policies, PolicyEdits edits) {
         long version =
                 policies.stream()

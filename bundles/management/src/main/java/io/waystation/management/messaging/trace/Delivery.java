@@ -4,7 +4,7 @@ import io.waystation.management.messaging.trace.GroupOutcome.State;
 import io.waystation.management.messaging.trace.TraceEvent.Kind;
 
 /**
- * The summary of a trace for one consumer group, with the fields of the first release's API.
+ * The summary of a trace for one consumer group.
  *
  * @param isConsumed whether the group is past the message, unless it is known to be filtered out.
  *     Only {@code state} shows whether it was delivered

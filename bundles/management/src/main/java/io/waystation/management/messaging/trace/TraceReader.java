@@ -223,7 +223,7 @@ final class TraceReader {
                 new ArrayList<>(List.of(Names.retryTopic(group), Names.dlqTopic(group)));
         if (withPopRetries) {
             topics.add(Names.retryTopic(group + "+" + topic));
-            // The POP retry topic of feature level 1 can be another group's ordinary retry topic.
+            // The POP retry topic with "_" can be another group's ordinary retry topic.
             if (!topicGroups.contains(group + "_" + topic)) {
                 topics.add(Names.retryTopic(group + "_" + topic));
             }

@@ -23,7 +23,7 @@ record BrokerDeletions(Cluster cluster) implements DeletionSource {
 
     @Override
     public long windowMs() {
-        return cluster.brokerGroups().query(BrokerDeletions::table).values().stream()
+        return cluster.brokerGroups().query(GroupTopics::deleted).values().stream()
                 .mapToLong(table -> Long.parseLong(table.getOrDefault(WINDOW, "0")))
                 .min()
                 .orElse(0);
@@ -73,7 +73,7 @@ record BrokerDeletions(Cluster cluster) implements DeletionSource {
     }
 
     private static List<DeletedObject> parts(GroupTopics group) {
-        return table(group).entrySet().stream()
+        return group.deleted().entrySet().stream()
                 .filter(row -> !row.getKey().equals(WINDOW))
                 .map(row -> parse(group.name(), row.getKey(), row.getValue().split(" ", FIELDS)))
                 .toList();
@@ -94,10 +94,5 @@ record BrokerDeletions(Cluster cluster) implements DeletionSource {
                 List.of(group),
                 "",
                 fields[7]);
-    }
-
-    /** A master of an earlier release keeps nothing. */
-    private static Map<String, String> table(GroupTopics group) {
-        return Cluster.ifSupported(group, GroupTopics::deleted).orElse(Map.of());
     }
 }

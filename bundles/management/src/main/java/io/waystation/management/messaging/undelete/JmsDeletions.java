@@ -16,18 +16,12 @@ record JmsDeletions(JmsCalls broker) implements DeletionSource {
     @Override
     public long windowMs() {
         JmsFields noItems = new JmsFields().with(JmsField.CURSOR, Long.MAX_VALUE);
-        return JmsCalls.ifSupported(
-                () ->
-                        new Attributes(broker.call(JmsCommand.LIST_DELETED, noItems))
-                                .number("windowMs"),
-                0L);
+        return new Attributes(broker.call(JmsCommand.LIST_DELETED, noItems)).number("windowMs");
     }
 
     @Override
     public List<DeletedObject> list() {
-        List<JmsFields> items =
-                JmsCalls.ifSupported(
-                        () -> broker.list(JmsCommand.LIST_DELETED, new JmsFields()), List.of());
+        List<JmsFields> items = broker.list(JmsCommand.LIST_DELETED, new JmsFields());
         return items.stream().map(JmsDeletions::parse).toList();
     }
 

@@ -18,8 +18,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
 /**
- * Acknowledges and silences alarms on behalf of one operator. Changes need a controller leader and
- * feature level 4. They affect neither the cluster check nor the metrics. Thread-safe.
+ * Acknowledges and silences alarms on behalf of one operator. Changes need a controller leader.
+ * They affect neither the cluster check nor the metrics. Thread-safe.
  */
 public final class AlarmActions {
     public static final Action ACKNOWLEDGE_ALARM =

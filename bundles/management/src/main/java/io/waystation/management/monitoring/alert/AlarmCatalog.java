@@ -54,11 +54,6 @@ public final class AlarmCatalog {
         return declares(name) ? TYPES.get(position(name)) : AlarmType.undeclared(name);
     }
 
-    /** Returns the latest {@link AlarmType#revision}. */
-    static int revision() {
-        return TYPES.stream().mapToInt(AlarmType::revision).max().orElse(0);
-    }
-
     static boolean declares(String name) {
         return POSITIONS.containsKey(name);
     }

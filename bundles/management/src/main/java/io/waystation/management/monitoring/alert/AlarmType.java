@@ -10,8 +10,8 @@ import java.util.Objects;
  *
  * @param name identifies the alarm in the API, metrics and silences, so it must never change
  * @param owner whose alarm it is, if a replica raises it about an application
- * @param revision the catalog's revision that added the alarm: 0 up to release 1.0.0, 1 in 1.1.0, 2
- *     in 1.2.0, and 3 in 2.0.0
+ * @param level the feature level of the release that adds the alarm; omitted once that is the last
+ *     release or an earlier one
  * @param condition when the alarm is raised by default, in Markdown
  * @param page the relative URL of the console page that has the remedy
  * @param button the id of a console button that is offered instead of a page
@@ -28,7 +28,7 @@ public record AlarmType(
         Severity severity,
         Scope scope,
         Owner owner,
-        int revision,
+        int level,
         String condition,
         Wording en,
         Wording zh,

@@ -90,8 +90,7 @@ public final class Alarms {
     @Endpoint(
             route = "POST /alarms/test",
             action = "TEST_NOTIFICATION",
-            summary = "Sends a test notification to every receiver",
-            lenient = true)
+            summary = "Sends a test notification to every receiver")
     public void sendTestNotification() {
         context.change(
                 TEST_NOTIFICATION,

@@ -12,8 +12,7 @@ public record AlertsApi(ClusterSettings settings) {
     @Endpoint(
             route = "POST /settings",
             action = "CHANGE_SETTINGS",
-            summary = "Changes console settings; an empty string restores the default",
-            lenient = true)
+            summary = "Changes console settings; an empty string restores the default")
     Map<Setting, String> change(@Body Map<Setting, String> changes) {
         settings.change(settings.read(), changes);
         return settings.read();

@@ -5,6 +5,7 @@ import io.waystation.management.core.rpc.LastResponses;
 import io.waystation.management.core.rpc.NodeCall;
 import io.waystation.management.core.rpc.NodeCalls;
 import io.waystation.spi.alarm.ReplicaAlarm;
+import io.waystation.spi.cluster.FeatureLevel;
 
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -28,7 +29,7 @@ public final class NodeAlarms {
     /** Maximum number of alarms that are read from one source. */
     static final int PER_SOURCE_MAX = 200;
 
-    /** The request is the revision of the caller's catalog. Releases up to 1.0.0 leave it empty. */
+    /** The request is the caller's latest feature level; release 1.2.0 sends a lower number. */
     private static final NodeCall<String, Response> CALL =
             new NodeCall<>("node.alarms", String.class, Response.class, Duration.ofSeconds(5))
                     .readOnly();
@@ -49,13 +50,13 @@ public final class NodeAlarms {
      * and fail its cluster check during a rolling upgrade.
      */
     private Response respond(String request) {
-        int revision = request.isEmpty() ? 0 : Integer.parseInt(request);
-        return new Response(local().stream().filter(alarm -> isShownAt(revision, alarm)).toList());
+        int level = Integer.parseInt(request);
+        return new Response(local().stream().filter(alarm -> isShownAt(level, alarm)).toList());
     }
 
-    private static boolean isShownAt(int revision, ReplicaAlarm alarm) {
+    private static boolean isShownAt(int level, ReplicaAlarm alarm) {
         AlarmType type = AlarmCatalog.named(alarm.kind());
-        return type.revision() <= revision || type.severity().isFault();
+        return type.level() <= level || type.severity().isFault();
     }
 
     /** Registers an alarm source. */
@@ -104,7 +105,7 @@ public final class NodeAlarms {
     public Map<String, List<ReplicaAlarm>> ofCluster() {
         Map<String, List<ReplicaAlarm>> byNode = new TreeMap<>();
         responses
-                .poll(Integer.toString(AlarmCatalog.revision()))
+                .poll(Integer.toString(FeatureLevel.LATEST.number()))
                 .forEach((node, response) -> byNode.put(node, response.alarms()));
         return byNode;
     }

@@ -8,7 +8,7 @@ public enum ProbeResult {
     NOT_PROBED,
     /** The address has never responded, so it may not be meant for nodes, as behind NAT. */
     NEVER_REACHED,
-    /** The port responds, but runs an earlier release or does not accept the nodes' keys. */
+    /** The port responds, but does not accept the nodes' keys. */
     NOT_ACCEPTED,
     /** The replica is a slave; for a group, the route leads to no master. */
     NO_MASTER,

@@ -86,8 +86,7 @@ public final class Backups {
             action = "CREATE_BACKUP",
             summary =
                     "Starts a backup of one group or all groups into an empty directory; an empty"
-                            + " passphrase asks for no encryption",
-            lenient = true)
+                            + " passphrase asks for no encryption")
     public List<BackupRun> create(
             @Default(Backups.ALL) String group,
             @Default("") String to,
@@ -148,8 +147,7 @@ public final class Backups {
     @Endpoint(
             route = "POST /backups/check",
             action = "CHECK_BACKUP",
-            summary = "Starts verifying the backups in a directory",
-            lenient = true)
+            summary = "Starts verifying the backups in a directory")
     public List<BackupRun> check(@Default("") String folder) {
         return context.apply(
                 CHECK_BACKUP,
@@ -221,8 +219,7 @@ public final class Backups {
     @Endpoint(
             route = "POST /backups/restore",
             action = "RESTORE_BACKUP",
-            summary = "Restores a backup at the next start; 'group' is the confirmation",
-            lenient = true)
+            summary = "Restores a backup at the next start; 'group' is the confirmation")
     public void restore(@Default("") String folder, @Default("") String group) {
         context.change(
                 RESTORE_BACKUP,

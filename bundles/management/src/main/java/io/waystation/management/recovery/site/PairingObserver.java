@@ -140,7 +140,7 @@ record PairingObserver(LocalSite local) {
     private Step creation(SiteExchange.View view, String group) {
         SiteReport other = view.other().orElse(null);
         if (other == null) {
-            // A site of an earlier release sends no report, but the link still sees its groups.
+            // The link can see the groups of a site whose management does not respond.
             boolean isLinked =
                     local.links().stream()
                             .anyMatch(

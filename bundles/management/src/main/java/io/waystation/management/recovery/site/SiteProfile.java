@@ -28,10 +28,7 @@ record SiteProfile(
         List<BridgeOutline> bridges) {
     static final String TLS_MODE = "tls.mode";
 
-    /**
-     * Compares what both sites report. A standalone site has fewer sections, and an earlier release
-     * fewer settings.
-     */
+    /** Compares what both sites report. A standalone site has fewer sections. */
     List<SiteDifference> differences(SiteProfile other) {
         List<SiteDifference> found = new ArrayList<>();
         for (String key : differingKeys(settings, other.settings)) {

@@ -21,7 +21,7 @@ import java.util.Optional;
  * version} changes only if an earlier release must refuse the document. Immutable; contains private
  * keys.
  *
- * @param clusterId the id of the cluster; empty below feature level 2
+ * @param clusterId the id of the cluster; empty in the oldest backups
  * @param groups the broker groups; empty if the node was standalone or knew no topology
  * @param jmsHome the group that stores JMS data; empty if none was recorded
  * @param tls the result of {@link TlsAdmin#exportState}

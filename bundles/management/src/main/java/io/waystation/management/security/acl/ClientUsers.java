@@ -54,7 +54,7 @@ public final class ClientUsers {
     /** The access key with which nodes and local commands sign. Its secret key can be rotated. */
     public static final String NODE_ACCESS_KEY = StoredClientUsers.NODE;
 
-    /** The maximum number of client users, from feature level 3. */
+    /** The maximum number of client users. */
     public static final int USERS_MAX = 10_000;
 
     /** The maximum number of users that {@link #addAll} creates at a time. */
@@ -334,8 +334,7 @@ public final class ClientUsers {
     @Endpoint(
             route = "DELETE /client-users/{name}",
             action = "REMOVE_CLIENT_USER",
-            summary = "Deletes a client user",
-            lenient = true)
+            summary = "Deletes a client user")
     public void remove(String accessKey) {
         context.change(
                 REMOVE_CLIENT_USER,

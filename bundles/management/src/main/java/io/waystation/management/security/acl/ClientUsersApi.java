@@ -41,8 +41,7 @@ public record ClientUsersApi(ClientUsers users) {
     @Endpoint(
             route = "POST /client-users",
             action = "ADD_CLIENT_USER",
-            summary = "Creates a client user and returns its secret key, once",
-            lenient = true)
+            summary = "Creates a client user and returns its secret key, once")
     ClientKeys add(
             @Default("") String accessKey,
             @Default("") String secretKey,
@@ -96,8 +95,7 @@ public record ClientUsersApi(ClientUsers users) {
     @Endpoint(
             route = "POST /client-users/{name}",
             action = "CHANGE_CLIENT_USER",
-            summary = "Changes the named permissions; an empty string removes one",
-            lenient = true)
+            summary = "Changes the named permissions; an empty string removes one")
     ClientUser change(
             String name,
             @Nullable Boolean administrator,
@@ -121,8 +119,7 @@ public record ClientUsersApi(ClientUsers users) {
     @Endpoint(
             route = "POST /access-control",
             action = "SWITCH_ACCESS_CONTROL",
-            summary = "Enables or disables access control on all nodes",
-            lenient = true)
+            summary = "Enables or disables access control on all nodes")
     AccessControl switchAccessControl(boolean on) {
         users.switchAccessControl(on);
         return users.accessControl();

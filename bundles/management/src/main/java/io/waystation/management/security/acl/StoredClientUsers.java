@@ -23,10 +23,10 @@ import java.util.stream.Stream;
  * Stateless.
  *
  * <p>A user's text has these fields, separated by spaces: the secret key, {@code administrator} or
- * nothing, the topic permissions and the group permissions. From feature level 3, the previous
- * secret key and its expiry may follow. Earlier releases ignore them. From feature level 7, the
- * topic permissions include those for JMS, after a mark that no topic's rule can have. A site that
- * still runs an earlier release keeps such a rule, and matches no topic with it.
+ * nothing, the topic permissions and the group permissions. The previous secret key and its expiry
+ * may follow. From feature level 7, the topic permissions include those for JMS, after a mark that
+ * no topic's rule can have. A site that still runs an earlier release keeps such a rule, and
+ * matches no topic with it.
  */
 final class StoredClientUsers {
 
@@ -37,7 +37,7 @@ final class StoredClientUsers {
     private static final String CONTROL = DocumentType.ACCESS_CONTROL.key();
     private static final String ON = "on";
 
-    /** Earlier releases delete the entry instead, and read any value but {@link #ON} as off. */
+    /** Any stored value but {@link #ON} means off. */
     private static final String OFF = "off";
 
     private static final String SEPARATOR = " ";
@@ -45,7 +45,7 @@ final class StoredClientUsers {
     private static final String QUEUE = "<queue>";
     private static final String JMS_TOPIC = "<topic>";
 
-    /** Stands for a space in a secret key, which is otherwise ASCII. From feature level 3. */
+    /** Stands for a space in a secret key, which is otherwise ASCII. */
     private static final char SPACE = '\u2423';
 
     /**

@@ -16,8 +16,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Encodes all quotas as one text in the shared key-value store, from feature level 3. Quotas are
- * separated by semicolons, and their components by commas. Stateless.
+ * Encodes all quotas as one text in the shared key-value store. Quotas are separated by semicolons,
+ * and their components by commas. Stateless.
  */
 public final class StoredQuotas {
     /** The prefix of the key that holds the text. */

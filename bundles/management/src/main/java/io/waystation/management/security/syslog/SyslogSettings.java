@@ -26,7 +26,7 @@ public record SyslogSettings(
             new SyslogSettings(false, "", 6514, "", "", "", SyslogFraming.OCTET_COUNTING);
 
     public SyslogSettings {
-        // Earlier releases neither store nor read the framing.
+        // Stored settings may lack the framing.
         framing = Objects.requireNonNullElse(framing, SyslogFraming.OCTET_COUNTING);
     }
 

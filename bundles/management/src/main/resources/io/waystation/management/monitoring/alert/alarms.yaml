@@ -154,7 +154,6 @@
 - name: PUBLISHED_ADDRESS
   severity: error
   scope: replica
-  revision: 1
   condition: the master serves, but no replica has reached it through the group's load balancer for 5 s
   en:
     title: Load balancer unusable
@@ -546,7 +545,6 @@
 - name: THREAD_STALLED
   severity: critical
   scope: node
-  revision: 2
   condition: a master's or voter's thread has made no progress for `disk.stallTimeoutMs` (10 s), although the disk responds; the alarm names the command or task
   en:
     title: Thread stalled
@@ -818,7 +816,7 @@
   severity: warning
   scope: replica
   owner: application
-  revision: 3
+  level: 7
   condition: a transactional message has no outcome 10 check intervals, by default 5 minutes, after its first check was due
   en:
     title: Transactions overdue
@@ -836,7 +834,7 @@
   severity: warning
   scope: replica
   owner: application
-  revision: 3
+  level: 7
   condition: a half message has exceeded `broker.transaction.checksMax` or `hoursMax`, and no operator has committed or discarded it
   en:
     title: Transactions set aside
@@ -933,7 +931,6 @@
   severity: warning
   scope: replica
   owner: topic
-  revision: 2
   condition: a new topic has waited 30 s for the readers of another broker group
   en:
     title: Topic waits for a broker group
@@ -1074,7 +1071,6 @@
 - name: BRIDGE_NOT_READY
   severity: warning
   scope: node
-  revision: 1
   condition: a JMS bridge is stopped after a restore or a promotion, or stands by at a site that lacks its client's files
   en:
     title: JMS bridge not ready
@@ -1121,7 +1117,6 @@
   severity: warning
   scope: replica
   owner: topic
-  revision: 2
   condition: within the last hour, a topic's duplicate window dropped a message whose body differs from the original's
   en:
     title: Different messages have one key
@@ -1138,7 +1133,6 @@
   severity: warning
   scope: replica
   owner: destination
-  revision: 2
   condition: the same for a JMS destination
   en:
     title: Different JMS messages have one key
@@ -1155,7 +1149,6 @@
   severity: info
   scope: replica
   owner: reader
-  revision: 2
   condition: within the last hour, an HTTP, gRPC or POP request has replaced the filter of its consumer group
   en:
     title: Consumer group changed its filter
@@ -1172,7 +1165,6 @@
   severity: warning
   scope: replica
   owner: reader
-  revision: 2
   condition: a member of a consumer group waits at a message that only a member with another filter wants
   en:
     title: Members of a consumer group have different filters
@@ -1189,7 +1181,6 @@
   severity: info
   scope: replica
   owner: application
-  revision: 1
   condition: within the last hour, a client sent a property that another broker acts on, but that has no effect here
   en:
     title: Message property has no effect
@@ -1205,7 +1196,7 @@
   severity: warning
   scope: replica
   owner: destination
-  revision: 3
+  level: 7
   condition: within the last hour, a JMS message had already expired when it arrived
   en:
     title: JMS messages arrive expired
@@ -1222,7 +1213,7 @@
   severity: warning
   scope: replica
   owner: application
-  revision: 3
+  level: 7
   condition: an XA branch is still prepared 5 minutes after the end of its transaction timeout
   en:
     title: XA transactions overdue
@@ -1561,7 +1552,6 @@
 - name: SETUP_FAILED
   severity: critical
   scope: node
-  revision: 2
   condition: a set-up from the environment with access control, TLS or a join token has failed; the node refuses all clients
   en:
     title: Set-up failed
@@ -1577,7 +1567,6 @@
 - name: SETUP_KEYS_UNUSED
   severity: warning
   scope: node
-  revision: 2
   condition: the node has the variable `WAYSTATION_CLIENT_ACCESS_KEY`, but the cluster had an account before and has never had a client user
   en:
     title: Access control was not set up
@@ -1807,7 +1796,6 @@
 - name: DATA_READABLE
   severity: warning
   scope: node
-  revision: 1
   condition: every user of the machine can enter the node's `data/` directory, and so read its messages
   en:
     title: Data readable by other users
@@ -2006,7 +1994,7 @@
 - name: SENDS_DROPPED
   severity: warning
   scope: node
-  revision: 3
+  level: 7
   condition: a send of an OpenWire, AMQP or STOMP client was not stored, and the client did not await its outcome; the alarm names the latest such client, and lasts 10 minutes
   en:
     title: Unconfirmed sends dropped

@@ -84,7 +84,7 @@ record InitialValues(Map<String, String> answers) {
         }
     }
 
-    /** Completes a set-up that release 1.1.0 began, which created the account alone. */
+    /** Completes an interrupted set-up that has created only the account. */
     private void requireKeys(ApiClient administrator) {
         try {
             JsonNode _ =

@@ -29,7 +29,7 @@ record SetupAnswers(Map<String, String> values) {
     static final String ANONYMOUS = "access.anonymous";
     static final String TLS_MODE = "tls.mode";
 
-    /** The name of the join token in the API, and its key in earlier releases. */
+    /** The name of the join token in the API, which is also read as its key. */
     static final String INVITATION = "invitation";
 
     /** Maps each setup key that configures the node to the name of its field in the API request. */

@@ -37,8 +37,7 @@ import java.util.stream.Stream;
 public final class UndeleteCommand extends ConsoleCommand {
 
     /** The help text of the commands whose effect this one undoes. */
-    public static final String HINT =
-            "From feature level 4, 'waystation undelete' can undo this for 24 hours.";
+    public static final String HINT = "'waystation undelete' can undo this for 24 hours.";
 
     private static final List<String> KINDS =
             List.of("topic", "group", "jms-queue", "jms-topic", "jms-subscription");
@@ -94,7 +93,7 @@ public final class UndeleteCommand extends ConsoleCommand {
             err.println(
                     "Deleted the "
                             + object
-                            + ". To undo this within 24 hours (from feature level 4), run"
+                            + ". To undo this within 24 hours, run"
                             + (isRemote ? " on a node of that cluster:" : ":"));
             String options =
                     (id.isEmpty() ? "" : " --id " + quoted(id))

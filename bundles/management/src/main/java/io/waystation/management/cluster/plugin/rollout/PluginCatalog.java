@@ -19,8 +19,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The plugins of the cluster, as one document in the shared key-value store. It is written from
- * feature level 3. Immutable.
+ * The plugins of the cluster, as one document in the shared key-value store. Immutable.
  *
  * @param plugins the releases that every node must have installed once, oldest first
  * @param removals the plugins that some nodes have yet to delete. A node deletes a plugin only for

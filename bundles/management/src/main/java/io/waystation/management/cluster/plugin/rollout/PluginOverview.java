@@ -41,7 +41,7 @@ public record PluginOverview(List<Entry> plugins, @Nullable Rollout rollout) {
         /** It cannot be resolved, or one of its components failed to start. */
         FAILED,
         MISSING,
-        /** The node does not respond, or runs an earlier release. */
+        /** The node does not respond. */
         UNKNOWN
     }
 

@@ -11,8 +11,7 @@ import io.waystation.management.recovery.backup.repository.BackupTarget;
 import java.util.Objects;
 
 /**
- * The cluster's backup schedule, with its secrets. {@link Cadence} describes the times. A time of
- * day requires feature level 4.
+ * The cluster's backup schedule, with its secrets. {@link Cadence} describes the times.
  *
  * @param keep the number of good backups to keep
  */

@@ -185,7 +185,7 @@ public final class SiteCopyFiles {
         }
     }
 
-    /** Returns the key for a revision that has secrets. Revisions exist from feature level 3. */
+    /** Returns the key for a revision that has secrets. */
     private Optional<SecretsKey> keyFor(@Nullable SiteRevision revision) {
         try {
             return revision == null || revision.equals(revision.outline())
