@@ -190,6 +190,7 @@ public final class LayoutReader {
                     Health.UNREACHABLE,
                     isEligible);
         }
+
         return new Member(id, "", List.of("nameserver", "broker"), Health.UNREACHABLE, false);
     }
 
