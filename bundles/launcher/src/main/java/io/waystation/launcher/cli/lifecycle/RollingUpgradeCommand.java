@@ -1,5 +1,7 @@
 package io.waystation.launcher.cli.lifecycle;
 
+import io.waystation.apiclient.ApiException;
+import io.waystation.spi.cluster.FeatureLevel;
 import com.fasterxml.jackson.databind.JsonNode;
 
 import io.waystation.apiclient.ApiClient;
@@ -46,7 +48,7 @@ final class RollingUpgradeCommand extends ConsoleCommand {
             throw new StartException("--choose needs --finalize.");
         }
         // List the choices before any node restarts, which includes the dry run.
-        List<String> unanswered = choices.unanswered(client, client.get("/cluster"));
+        List<String> unanswered = choices.unanswered(client, rollableStatus(client));
         if (isFinalizing && !unanswered.isEmpty()) {
             throw new StartException(String.join("\n", unanswered));
         }
@@ -58,6 +60,33 @@ final class RollingUpgradeCommand extends ConsoleCommand {
                 client,
                 new Restart(PATH, Map.of("all", all), interrupted, this::show),
                 this::finish);
+    }
+
+    /** Returns {@code GET /cluster}, unless the cluster is too old for a rolling upgrade. */
+    private static JsonNode rollableStatus(ApiClient client) {
+        JsonNode status;
+        try {
+            status = client.get("/cluster");
+        } catch (ApiException e) {
+            throw e.isNotFound() ? tooOld("this cluster runs an earlier release") : e;
+        }
+        int base = FeatureLevel.BASE.number();
+        for (JsonNode node : status.path("nodes")) {
+            if (node.path("reachable").asBoolean() && node.path("supportedLevel").asInt() < base) {
+                throw tooOld("node " + node.path("node").asText() + " runs an earlier release");
+            }
+        }
+        int level = status.path("featureLevel").asInt();
+        if (level < base) {
+            throw tooOld("this cluster is at feature level " + level);
+        }
+        return status;
+    }
+
+    private static StartException tooOld(String cause) {
+        return new StartException(
+                "A rolling upgrade starts from the last release, finalized at feature level %s, but %s. %s"
+                        .formatted(FeatureLevel.BASE, cause, FeatureLevel.WAYS_FORWARD));
     }
 
     private void finish(ApiClient client) {
