@@ -27,7 +27,7 @@ final class PortGrid extends DataGrid<NodePort> {
                 switch (port.state()) {
                     case LISTENING -> Status.OK;
                     case STARTING -> Status.INFO;
-                    case DISABLED, NOT_FINALIZED, NONE -> Status.NEUTRAL;
+                    case DISABLED, NONE -> Status.NEUTRAL;
                     case UNKNOWN -> Status.WARNING;
                     case ISOLATED, FAILED -> Status.ERROR;
                 };

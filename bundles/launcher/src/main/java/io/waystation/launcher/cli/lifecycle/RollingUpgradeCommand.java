@@ -1,14 +1,14 @@
 package io.waystation.launcher.cli.lifecycle;
 
-import io.waystation.apiclient.ApiException;
-import io.waystation.spi.cluster.FeatureLevel;
 import com.fasterxml.jackson.databind.JsonNode;
 
 import io.waystation.apiclient.ApiClient;
+import io.waystation.apiclient.ApiException;
 import io.waystation.launcher.cli.ConsoleCommand;
 import io.waystation.launcher.cli.lifecycle.rolling.RollingOptions;
 import io.waystation.launcher.cli.lifecycle.rolling.RollingOptions.Restart;
 import io.waystation.launcher.home.StartException;
+import io.waystation.spi.cluster.FeatureLevel;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

@@ -8,8 +8,8 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 
 import io.waystation.apiclient.ApiClient;
-import io.waystation.launcher.home.StartException;
 import io.waystation.launcher.Main;
+import io.waystation.launcher.home.StartException;
 import io.waystation.spi.cluster.FeatureLevel;
 
 import org.junit.jupiter.api.AfterEach;
@@ -56,7 +56,8 @@ final class RollingUpgradeCommandTest {
         "5, 6, --all, this cluster is at feature level 5",
         "2, 6, --dry-run, this cluster is at feature level 2"
     })
-    void refusesAnOlderClusterWithBothWaysForward(int level, int supported, String option, String cause) {
+    void refusesAnOlderClusterWithBothWaysForward(
+            int level, int supported, String option, String cause) {
         setStatus(level, supported);
         assertRefused(cause, option);
     }
@@ -71,7 +72,9 @@ final class RollingUpgradeCommandTest {
         setStatus(6, 6);
         responses.put(PREVIEW, "{'nodes':[],'problems':['n3 is down.']}");
 
-        assertEquals("n3 is down.", assertThrows(StartException.class, () -> upgrade("--dry-run")).getMessage());
+        assertEquals(
+                "n3 is down.",
+                assertThrows(StartException.class, () -> upgrade("--dry-run")).getMessage());
     }
 
     private void setStatus(int level, int supportedByOther) {
@@ -87,14 +90,22 @@ final class RollingUpgradeCommandTest {
     }
 
     private void assertRefused(String cause, String option) {
-        String message = String.valueOf(assertThrows(StartException.class, () -> upgrade(option)).getMessage());
+        String message =
+                String.valueOf(
+                        assertThrows(StartException.class, () -> upgrade(option)).getMessage());
         assertTrue(message.endsWith(cause + ". " + FeatureLevel.WAYS_FORWARD), message);
-        assertEquals(List.of(STATUS), requests.stream().filter(each -> each.contains("/cluster")).toList());
+        assertEquals(
+                List.of(STATUS),
+                requests.stream().filter(each -> each.contains("/cluster")).toList());
     }
 
     private void upgrade(String option) {
         RollingUpgradeCommand command =
-                new CommandLine(new Main()).parseArgs("cluster", "upgrade", option).asCommandLineList().getLast().getCommand();
+                new CommandLine(new Main())
+                        .parseArgs("cluster", "upgrade", option)
+                        .asCommandLineList()
+                        .getLast()
+                        .getCommand();
         String url = "http://127.0.0.1:" + node.getAddress().getPort();
         try (ApiClient client = ApiClient.withToken(url, "token", Duration.ofMinutes(1))) {
             command.run(client);
@@ -104,7 +115,11 @@ final class RollingUpgradeCommandTest {
     private void respond(HttpExchange exchange) throws IOException {
         String request = exchange.getRequestMethod() + " " + exchange.getRequestURI().getPath();
         requests.add(request);
-        byte[] body = responses.getOrDefault(request, "{}").replace('\'', '"').getBytes(StandardCharsets.UTF_8);
+        byte[] body =
+                responses
+                        .getOrDefault(request, "{}")
+                        .replace('\'', '"')
+                        .getBytes(StandardCharsets.UTF_8);
         try (exchange) {
             exchange.sendResponseHeaders(responses.containsKey(request) ? 200 : 404, body.length);
             exchange.getResponseBody().write(body);

@@ -14,7 +14,6 @@ public record NodePort(String node, String protocol, State state, String address
         LISTENING,
         STARTING,
         DISABLED,
-        NOT_FINALIZED,
         ISOLATED,
         FAILED,
         /** The node runs no protocol plugin, or lacks the name server role. */
