@@ -19,7 +19,7 @@ final class HelmUpgradeTest {
     @AutoClose private Kubernetes cluster;
 
     @Test
-    void noSendFailsOrWaitsLong() throws Exception {
+    void noUpdateStopsANodeWhileAnotherIsDown() throws Exception {
         Image previous = Image.previous();
         Image current = Image.current();
         String tag = current.name().split(":", -1)[1];
@@ -31,13 +31,14 @@ final class HelmUpgradeTest {
         ContainerLoad load = new ContainerLoad(cluster);
         int unusedStart = load.takeLongestPause();
 
+        cluster.signal("mq-0", "STOP");
+        cluster.run("kubectl wait --for condition=Ready=false pod/mq-0 --timeout 2m");
         cluster.run(UPGRADE, chart, tag);
-        cluster.awaitRollout();
+        cluster.await("the wait", "kubectl logs mq-2 | grep 'Waiting to stop .*: mq-0'");
         load.awaitMore();
-
         cluster.run("helm rollback mq");
+        cluster.signal("mq-0", "CONT");
         cluster.awaitRollout();
-        load.awaitMore();
         assertEquals(
                 previous.name(),
                 cluster.run(
