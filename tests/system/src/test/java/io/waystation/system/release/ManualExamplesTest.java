@@ -15,7 +15,7 @@ import java.util.Set;
 final class ManualExamplesTest {
 
     /** The command lines that no longer work. The changelog has an upgrade step for each. */
-    private static final Set<String> BREAKS = Set.of();
+    private static final Set<String> BREAKS = Set.of("waystation quota");
 
     @Test
     void everyCommandLineParsesExceptForTheBreaks() throws Exception {
