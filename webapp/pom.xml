@@ -118,6 +118,8 @@
         <targetPath>META-INF/manual</targetPath>
         <includes>
           <include>README*.md</include>
+          <include>CHANGELOG.md</include>
+          <include>SECURITY.md</include>
           <include>docs/**</include>
         </includes>
       </resource>

@@ -17,7 +17,8 @@ import java.util.regex.Pattern;
 final class ManualPage {
     /** The files of the manual, by their paths in the project. */
     static final Pattern FILES =
-            Pattern.compile("/(README[\\w.-]*\\.md|docs(/[\\w-]+){1,3}\\.(md|png|svg))");
+            Pattern.compile(
+                    "/((README[\\w.-]*|CHANGELOG|SECURITY)\\.md|docs(/[\\w-]+){1,3}\\.(md|png|svg))");
 
     private static final List<Extension> EXTENSIONS =
             List.of(TablesExtension.create(), HeadingAnchorExtension.create());

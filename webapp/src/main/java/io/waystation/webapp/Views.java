@@ -77,12 +77,9 @@ final class Views {
                     VaadinIcon.DASHBOARD,
                     tab(OverviewView.class, "overview.title", "start/console.md#health"),
                     tab(AlarmsView.class, "alarms.title", "tasks/monitoring.md#alarms").byName(),
-                    tab(
-                            ChartsView.class,
-                            "charts.title",
-                            "reference/console-figures.md#chart-history"),
+                    tab(ChartsView.class, "charts.title", "reference/fields.md#chart-history"),
                     tab(OperationsView.class, "operations.title", "reference/long-operations.md"),
-                    tab(EventsView.class, "events.title", "reference/console-figures.md#events"));
+                    tab(EventsView.class, "events.title", "reference/fields.md#events"));
 
     private static final Menu.Entry TOPICS =
             entry(

@@ -44,16 +44,15 @@ final class ManualTest {
         }
     }
 
-    /** The generated pages quote the product's help, which upgraded clusters show too. */
     @Test
-    void onlyTheUpgradePagesHaveConditionsOfEarlierReleases() {
+    void onlyTheUpgradePageAndTheChangelogMentionEarlierReleases() {
         Pattern condition =
-                Pattern.compile("(?i)feature level \\d|(earlier|older|first|second|third) release");
+                Pattern.compile(
+                        "(?i)feature level \\d|(earlier|older|first|second|third) release"
+                                + "|(?<![\\w.-])(1\\.[01]\\.0|0\\.x)\\b");
         assertEquals(
-                List.of("/docs/tasks/upgrading-from-0.md", "/docs/reference/release-notes.md"),
+                List.of("/docs/tasks/upgrading.md", "/CHANGELOG.md", "/SECURITY.md"),
                 Manual.contents().stream()
-                        .filter(path ->
-                                !path.matches("/docs/(architecture|reference/(cli|settings)).md"))
                         .filter(path -> condition.matcher(Manual.page(path).text()).find())
                         .toList());
     }

@@ -43,9 +43,9 @@ import javax.naming.StringRefAddr;
  * new WaystationConnectionFactory("waystation://host:9876,host2:9876")
  * }</pre>
  *
- * <p>The URL lists name servers and may have options; see {@code docs/reference/client-options.md}.
- * It is validated when a connection is created. Bean properties override URL options. The
- * serialized form and the JNDI reference include the password. Thread-safe.
+ * <p>The URL lists name servers and may have options; see {@code docs/tasks/jms.md}. It is
+ * validated when a connection is created. Bean properties override URL options. The serialized form
+ * and the JNDI reference include the password. Thread-safe.
  */
 public class WaystationConnectionFactory
         implements QueueConnectionFactory,
@@ -133,7 +133,7 @@ public class WaystationConnectionFactory
 
     /**
      * Sets whether new connections understand the destination names of ActiveMQ, Artemis and IBM
-     * MQ; see {@code docs/reference/jms-vendor-syntax.md}.
+     * MQ; see {@code docs/tasks/jms.md#vendor-syntax}.
      */
     public void setVendorSyntax(boolean vendorSyntax) {
         this.vendorSyntax = vendorSyntax;

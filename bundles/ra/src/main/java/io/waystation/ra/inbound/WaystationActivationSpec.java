@@ -10,9 +10,9 @@ import javax.resource.spi.ActivationSpec;
 import javax.resource.spi.InvalidPropertyException;
 
 /**
- * The activation properties of a message-driven bean; see {@code docs/reference/client-options.md}.
- * All are strings, so that {@link #validate} can report a bad value with the name of its property.
- * The server sets them before it uses the bean from several threads.
+ * The activation properties of a message-driven bean; see {@code docs/tasks/jms.md}. All are
+ * strings, so that {@link #validate} can report a bad value with the name of its property. The
+ * server sets them before it uses the bean from several threads.
  */
 public final class WaystationActivationSpec extends ConnectionSettings implements ActivationSpec {
     private static final long serialVersionUID = 1L;

@@ -137,7 +137,7 @@ final class KnownDifferences {
                                     "A subscriber sends `NACK`",
                                     "The message becomes a dead letter at once, or is discarded if"
                                             + " it lacks `persistent:true`.",
-                                    "The message is [redelivered](jms-policies.md#redelivery) until"
+                                    "The message is [redelivered](jms-broker.md#redelivery) until"
                                             + " the destination's limit. With `deliveriesMax=1`, it"
                                             + " becomes a dead letter at once.")
                             .onlyIn(Examples::nack, "result: [m6] / [m2, m6]"),
@@ -163,7 +163,7 @@ final class KnownDifferences {
                                     "A client gives up on a message",
                                     "The message goes to `ActiveMQ.DLQ`.",
                                     "It goes to `DLQ`, like those of all other clients. A"
-                                        + " [policy](jms-policies.md#dead-letters-and-expired-messages)"
+                                        + " [policy](jms-broker.md#dead-letters-and-expired-messages)"
                                         + " with `deadLetterQueue=ActiveMQ.DLQ` keeps the name.")
                             .onlyIn(
                                     Examples.deadLetterIn("/queue/ActiveMQ.DLQ", true),
@@ -182,7 +182,7 @@ final class KnownDifferences {
                                     "The message has `dlqDeliveryFailureCause` and"
                                             + " `originalExpiration`.",
                                     "It also has the"
-                                        + " [properties](../reference/client-options.md#jms-dead-letters)"
+                                        + " [properties](jms-broker.md#dead-letters-and-expired-messages)"
                                         + " by which an operator selects and retries it.")
                             .anywhere(
                                     KnownDifferences::isDeadLettersProperty, Examples::deadLetter),
@@ -202,7 +202,7 @@ final class KnownDifferences {
                                     "A persistent message expires",
                                     "It goes to `ActiveMQ.DLQ`.",
                                     "It goes to"
-                                        + " [`WAYSTATION.EXPIRED`](jms-policies.md#the-default-expiry-queue),"
+                                        + " [`WAYSTATION.EXPIRED`](jms-broker.md#the-default-expiry-queue),"
                                         + " which needs no consumer and cannot fill the disk.")
                             .onlyIn(
                                     Examples::expiredMessage,

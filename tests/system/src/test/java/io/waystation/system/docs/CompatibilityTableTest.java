@@ -1,6 +1,7 @@
 package io.waystation.system.docs;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertIterableEquals;
 
 import io.waystation.system.server.Locations;
@@ -22,13 +23,14 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * Checks that every supported operation in the documentation's compatibility and feature tables
- * names an existing test.
+ * Checks that every supported operation in the compatibility and feature tables names an existing
+ * test, and that the manual lists the others.
  */
 final class CompatibilityTableTest {
     private static final Set<String> STATES = Set.of("works", "partly", "not");
     private static final Pattern TEST = Pattern.compile("`(\\w+)\\.(\\w+)`");
     private static final Pattern LINK = Pattern.compile("\\[([^]]*)]\\([^)]*\\)");
+    private static final Pattern LIMITED = Pattern.compile("\\| (partly|not)( supported)?( \\||:)");
     private static final int COLUMNS = 6;
     private static final int STATE = 3;
     private static final int SHOWN_BY = 4;
@@ -40,20 +42,21 @@ final class CompatibilityTableTest {
 
     @Test
     void everyCompatibilityClaimHasItsTest() throws IOException {
-        List<String> claims = rows("docs/compatibility.md");
-        List<String> evidence = rows("tests/compatibility.md");
-        assertIterableEquals(operations(claims), operations(evidence));
-
-        List<String> joined = new ArrayList<>();
-        for (int i = 0; i < claims.size(); i++) {
-            joined.add(withVersions(claims.get(i)) + evidence.get(i).split("\\|", 3)[2]);
-        }
-        assertHaveTests(joined);
+        assertHaveTests(rows("tests/compatibility.md"));
     }
 
-    /** Adds the columns of RocketMQ's versions, which the tables of other clients lack. */
-    private static String withVersions(String claim) {
-        return claim.replaceFirst("^(\\|[^|]*\\|)([^|]*\\|)$", "$1 - | - |$2");
+    @Test
+    void theManualListsEveryOperationThatDoesNotFullyWork() throws IOException {
+        List<String> limited =
+                rows("tests/compatibility.md").stream()
+                        .filter(row -> LIMITED.matcher(row).find())
+                        .toList();
+        List<String> listed =
+                rows("docs/compatibility.md").stream()
+                        .filter(row -> LIMITED.matcher(row).find())
+                        .toList();
+        assertFalse(limited.isEmpty());
+        assertIterableEquals(operations(limited), operations(listed));
     }
 
     private static List<String> rows(String page) throws IOException {

@@ -31,7 +31,7 @@ final class DocumentedVersionTest {
     @Test
     void theManualNamesTheArtifactsOfTheLatestRelease() throws IOException {
         Path docs = Locations.root().resolve("docs");
-        String notes = Files.readString(docs.resolve("reference/release-notes.md"));
+        String notes = Files.readString(Locations.root().resolve("CHANGELOG.md"));
         String latest = RELEASE.matcher(notes).results().findFirst().orElseThrow().group(1);
 
         Map<String, List<Path>> pagesByVersion = new TreeMap<>();

@@ -26,7 +26,7 @@ record Release(Path tree) {
 
     private static final long COMMAND_MINUTES_MAX = 30;
 
-    /** The flag that "Downgrading" in docs/tasks/upgrading-from-0.md prescribes. */
+    /** Without this flag, an old node can fail to start its management on a busy machine. */
     private static final String ACTIVATION_TIMEOUT_FLAG = "-Dds.lock.timeout.milliseconds=120000\n";
 
     /** Builds a commit from the Git history, unless an earlier test has already built it. */

@@ -28,7 +28,7 @@ import java.util.zip.DataFormatException;
 import java.util.zip.Inflater;
 
 /**
- * Converts between JMS envelopes and RocketMQ messages, as {@code docs/reference/client-options.md}
+ * Converts between JMS envelopes and RocketMQ messages, as {@code docs/tasks/jms-broker.md}
  * describes.
  */
 final class MessageMapping {

@@ -34,7 +34,7 @@ final class BrokerGroupSettings {
                             "Whether each broker group also listens two ports below its own, where"
                                 + " RocketMQ's dashboard and clients up to 4.4 connect by default."
                                 + " A port that is in use is skipped. With auto, it is enabled"
-                                + " unless the installation was upgraded from the first release."),
+                                + " unless an upgrade has kept it off."),
                     Setting.node(
                             "broker.port",
                             new Port(),

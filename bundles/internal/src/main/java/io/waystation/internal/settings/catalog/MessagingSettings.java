@@ -36,8 +36,7 @@ final class MessagingSettings {
                             MessageLimits.BODY_BYTES_DEFAULT,
                             "Maximum size of a message body, or of a batch, after the client's"
                                     + " compression. Raise the"
-                                    + " producers' own limit too. More than 4 MiB requires feature"
-                                    + " level 2."),
+                                    + " producers' own limit too."),
                     Setting.node(
                             "broker.delay.levels",
                             new Times(),

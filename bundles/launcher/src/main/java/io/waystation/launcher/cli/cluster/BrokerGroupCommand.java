@@ -124,8 +124,8 @@ public final class BrokerGroupCommand extends CommandGroup {
             name = "hand-over",
             description = {
                 "Transfers a group's master role to an in-sync replica.",
-                "No acknowledged message is lost. Sends during the transfer fail with a retryable"
-                        + " error."
+                "No acknowledged message is lost. Sends wait, or are forwarded, while the master"
+                        + " changes."
             })
     @Request(
             route = "POST /broker-groups/{name}/hand-over",

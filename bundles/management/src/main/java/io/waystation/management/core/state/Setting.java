@@ -70,7 +70,7 @@ public enum Setting {
             new ValueType.Choice(List.of("administrator", "operator")),
             "administrator",
             "Role that may link a JMS destination to a RocketMQ topic, which gives the users of"
-                + " each access to the other. An upgrade from a release without it sets operator."),
+                    + " each access to the other."),
     LOCAL_PASSWORD_RESET(
             Kind.TEXT,
             new ValueType.Choice(List.of("on", "off")),
@@ -116,7 +116,7 @@ public enum Setting {
             new ValueType.Text(),
             "all",
             "Protocol plugins whose ports are open on every node: all, none, or names separated by"
-                    + " commas, such as grpc. An upgrade from a release without them sets none.");
+                    + " commas, such as grpc.");
 
     /** The placeholder that is displayed for a secret that is set. */
     public static final String HIDDEN = "********";

@@ -56,7 +56,7 @@
 - name: GROUP_UNAVAILABLE
   severity: critical
   scope: node
-  condition: a master fails the [probes](probes.md) of other nodes; `subject` is the group
+  condition: a master fails the [probes](../tasks/monitoring.md#probes) of other nodes; `subject` is the group
   en:
     title: Broker group unavailable
     message: The master of broker group {subject} on node {of} does not serve clients
@@ -66,7 +66,7 @@
     message: Broker 组 {subject} 在节点 {of} 上的主节点无法为客户端提供服务
     remedy: 请排除探测报告的原因。
   page: broker-groups/details?name={subject}
-  manual: reference/probes.md#results
+  manual: tasks/monitoring.md#probes
   hides: [queue]
   ownKind: true
 
@@ -83,7 +83,7 @@
     message: 节点 {of} 的客户端端口 {subject} 不可达
     remedy: 请检查防火墙和节点证书。
   page: nodes/details?name={node}
-  manual: reference/probes.md
+  manual: tasks/monitoring.md#probes
   causedByRestart: true
   ownKind: true
 
@@ -211,7 +211,7 @@
     message: 副本 {of} 未同步或落后较多：{value} 字节
     remedy: 若无法追上，请检查其磁盘和网络。
   page: broker-groups/details?name={group}
-  manual: reference/replication.md
+  manual: concepts/high-availability.md
   causedByRestart: true
   ownKind: true
 
@@ -245,7 +245,7 @@
     message: Broker 组 {group} 在节点 {subject} 上的副本有文件损坏
     remedy: 请检查磁盘。健康副本会重建此副本；若没有，请从备份恢复。
   page: broker-groups/details?name={group}
-  manual: reference/scrub.md#repair
+  manual: tasks/recovery.md#corrupt-data
   repeatedByMaster: true
 
 - name: REPLICA_AHEAD
@@ -278,7 +278,7 @@
     remedy: 请启动缺席的节点；若已丢失，请移除其副本。
   page: broker-groups/details?name={group}
   command: waystation broker-group remove-replica {group} NODE
-  manual: reference/replication.md#elections-after-a-restart
+  manual: tasks/recovery.md#elections-after-a-restart
 
 - name: BELOW_MIN_ZONES
   severity: warning
@@ -340,7 +340,7 @@
     message: 节点 {node} 上的控制器投票节点已损坏，重建前不参与投票
     remedy: 请检查磁盘。其他投票节点会重建此节点。
   page: log?node={node}
-  manual: reference/replication.md#damaged-voters
+  manual: tasks/recovery.md#damaged-voters
 
 - name: VOTER_REBUILT
   severity: warning
@@ -355,7 +355,7 @@
     message: 节点 {node} 上损坏的控制器投票节点已根据其他投票节点重建
     remedy: 请检查磁盘。
   page: log?node={node}
-  manual: reference/replication.md#damaged-voters
+  manual: tasks/recovery.md#damaged-voters
 
 - name: VOTERS_DISAGREE
   severity: critical
@@ -370,7 +370,7 @@
     message: 节点 {node} 上的控制器投票节点与另一投票节点的状态不一致
     remedy: 请启动所有投票节点；若告警仍在，请恢复控制器。
   page: nodes
-  manual: reference/replication.md#damaged-voters
+  manual: tasks/recovery.md#damaged-voters
 
 - name: VOTER_SUPERSEDED
   severity: warning
@@ -649,7 +649,7 @@
     message: 节点 {node} 发现文件 {subject} 已损坏
     remedy: 请检查磁盘，并查看丢失的内容。
   page: log?node={node}
-  manual: reference/scrub.md#other-files
+  manual: tasks/recovery.md#other-files
 
 - name: TOPIC_QUOTA_REACHED
   severity: warning
@@ -956,7 +956,7 @@
     message: Broker 组 {group} 无法处理一条消息，已将其搁置（{subject}）
     remedy: 请在节点日志中查看该消息及原因。
   page: log?node={node}
-  manual: reference/limits.md#items-that-cannot-be-processed
+  manual: tasks/recovery.md#items-that-cannot-be-processed
 
 # JMS
 - name: JMS_BACKLOG
@@ -1036,7 +1036,7 @@
     message: 节点 {node} 无法读取 Broker 组 {group} 中位置 {value} 处的 JMS 消息，已将其跳过
     remedy: 请检查磁盘，并将该组切换到其他副本。
   page: broker-groups/details?name={group}
-  manual: reference/scrub.md
+  manual: tasks/recovery.md#corrupt-data
 
 - name: BRIDGE_DOWN
   severity: error
@@ -1207,7 +1207,7 @@
     message: 有 JMS 消息在到达时已经过期。{detail}
     remedy: 请校准发送方的时钟或延长存活时间，然后从过期队列重试这些消息。
   page: jms
-  manual: tasks/jms-policies.md#messages-that-arrive-expired
+  manual: tasks/jms-broker.md#messages-that-arrive-expired
 
 - name: JMS_TRANSACTIONS_OVERDUE
   severity: warning
@@ -1241,7 +1241,7 @@
     message: 过期队列已满，过期消息已被丢弃（{subject}）
     remedy: 请消费或清空过期队列。
   page: jms
-  manual: tasks/jms-policies.md#dead-letters-and-expired-messages
+  manual: tasks/jms-broker.md#dead-letters-and-expired-messages
 
 - name: JMS_MESSAGES_DROPPED
   severity: warning
@@ -1257,7 +1257,7 @@
     message: JMS {subject} 的一个慢订阅者丢失了 {value} 条消息
     remedy: 请检查订阅者，或提高其配额。
   page: jms
-  manual: tasks/jms-policies.md#slow-subscribers
+  manual: tasks/jms-broker.md#slow-subscribers
 
 - name: JMS_SLOW_SUBSCRIBER
   severity: warning
@@ -1273,7 +1273,7 @@
     message: JMS {subject} 的一个订阅积压了 {value} 条消息，至少占其配额的 80%
     remedy: 请检查订阅者，或提高其配额。
   page: jms
-  manual: tasks/jms-policies.md#slow-subscribers
+  manual: tasks/jms-broker.md#slow-subscribers
 
 - name: JMS_SUBSCRIPTION_EXPIRED
   severity: warning
@@ -1289,7 +1289,7 @@
     message: JMS {subject} 的一个离线订阅已连同其 {value} 条消息被删除
     remedy: 如仍需要该订阅，请撤销删除并启动其应用。
   page: jms
-  manual: tasks/jms-policies.md#offline-subscriptions
+  manual: tasks/jms-broker.md#offline-subscriptions
 
 # Sites
 - name: DR_SPLIT_BRAIN
@@ -1354,7 +1354,7 @@
     remedy: 请重新配对站点，或将副本设为可写。
   page: sites
   command: waystation dr promote
-  manual: tasks/sites.md#unpair
+  manual: tasks/disaster-recovery.md#unpair
 
 - name: DR_CONFIGURATION
   severity: error
@@ -1450,7 +1450,7 @@
     remedy: 请检查链路和另一站点。
   page: sites
   command: waystation dr status
-  manual: tasks/sites.md#differences
+  manual: tasks/disaster-recovery.md#differences
 
 - name: DR_KEY_EXPIRY
   severity: warning
@@ -1466,7 +1466,7 @@
     remedy: 请轮换密钥。
   page: sites
   command: waystation dr rotate-key
-  manual: tasks/sites.md#rotate-the-key
+  manual: tasks/disaster-recovery.md#rotate-the-key
 
 # Backups
 - name: BACKUP_FAILED

@@ -110,7 +110,7 @@ class ResilienceCheckTest {
         new ReplicaAlarm("REPLICA_DAMAGED", "n2", 0, "Repaired.").addTo(runtime);
         String remedy =
                 " Check the disk. A healthy replica rebuilds this one; without one, restore a"
-                        + " backup. See docs/reference/scrub.md#repair.";
+                        + " backup. See docs/tasks/recovery.md#corrupt-data.";
 
         assertEquals(
                 Set.of(

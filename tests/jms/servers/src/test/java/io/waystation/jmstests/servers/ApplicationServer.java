@@ -30,7 +30,7 @@ import java.util.stream.Stream;
  * manual, and the test's database. Not thread-safe.
  */
 abstract class ApplicationServer implements AutoCloseable {
-    private static final Path MANUAL = Path.of("../../../docs/tasks/jms-servers.md");
+    private static final Path MANUAL = Path.of("../../../docs/tasks/jms.md");
     private static final Path BEANS = Path.of("src/test/java/io/waystation/jmstests/servers/shop");
 
     final Path directory;
@@ -61,7 +61,7 @@ abstract class ApplicationServer implements AutoCloseable {
     /** Returns the code block under a heading of the manual, with the test's broker in it. */
     static String manual(String heading, String brokerUrl) throws IOException {
         Matcher block =
-                Pattern.compile("(?s)\n## " + heading + "\n.*?```\\w*\n(.*?)```")
+                Pattern.compile("(?s)\n### " + heading + "\n.*?```\\w*\n(.*?)```")
                         .matcher(Files.readString(MANUAL));
         assertTrue(block.find(), "The manual has no configuration for " + heading);
         assertTrue(block.group(1).contains("\"waystation://host:9876,host2:9876\""));
