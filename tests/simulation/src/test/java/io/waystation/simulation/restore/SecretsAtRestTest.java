@@ -9,7 +9,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.waystation.internal.access.ClientAccess;
 import io.waystation.internal.transport.NodeTransport;
 import io.waystation.management.core.metadata.NodeMetadata;
+import io.waystation.management.core.state.DamageAlarms;
 import io.waystation.management.core.state.H2Database;
+import io.waystation.management.core.state.ImageFile;
 import io.waystation.management.monitoring.alert.NodeAlarms;
 import io.waystation.simulation.embedded.ApiPort;
 import io.waystation.simulation.embedded.DataSearch;
@@ -33,6 +35,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 
 /** Tests that no secret reaches a data directory, and each way of getting a lost key back. */
 @Tag("full")
@@ -238,15 +241,25 @@ final class SecretsAtRestTest {
                 new EmbeddedCluster(directory, Shape.STANDALONE, 1, Map.of())) {
             EmbeddedNode node = cluster.nodes.getFirst();
             node.stop();
-            Files.deleteIfExists(node.data().resolve("metadata"));
-            Files.deleteIfExists(node.data().resolve("metadata.spare"));
-            Files.deleteIfExists(keyFile(node));
+            Map<String, String> stored =
+                    new TreeMap<>(
+                            new ImageFile(node.data(), true, new DamageAlarms())
+                                    .read()
+                                    .orElseThrow()
+                                    .documents()
+                                    .values());
+            stored.put("client-user.shop", USER_KEY + "  *=PUB ");
+            Files.delete(node.data().resolve("metadata"));
+            Files.delete(node.data().resolve("metadata.spare"));
             try (H2Database rows = NodeMetadata.openDatabase(node.data().resolve("management"))) {
                 assertTrue(rows.update("insert into key_value_revision values (1)"));
-                assertTrue(
-                        rows.update(
-                                "insert into key_value values ('client-user.shop', ?)",
-                                USER_KEY + "  *=PUB "));
+                for (Map.Entry<String, String> entry : stored.entrySet()) {
+                    assertTrue(
+                            rows.update(
+                                    "insert into key_value values (?, ?)",
+                                    entry.getKey(),
+                                    entry.getValue()));
+                }
             }
             assertEquals(
                     List.of("management/management.mv.db"),
