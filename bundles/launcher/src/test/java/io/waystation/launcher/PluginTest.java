@@ -169,12 +169,16 @@ class PluginTest {
                 plugin("shipped", "0.1.0.SNAPSHOT", trace).writeTo(plugins),
                 plugins.resolve("copy.jar"));
         plugin("mine", "0.1.0", trace).writeTo(plugins);
+        Path optional = Files.createDirectory(tree.plugins().resolveSibling("optional-plugins"));
+        plugin("optional", "2.0.0.SNAPSHOT", trace).writeTo(optional);
+        plugin("optional", "1.2.0", trace).writeTo(plugins);
         try (NodeProcess node = NodeProcess.inJvm(tree, directory.resolve("home"))) {
             Set<String> expected = Set.of("+" + store + " 1.0.0", "+shipped 1.0.0", "+mine 0.1.0");
             node.await(
                     "both directories",
                     () -> lines(trace).containsAll(List.of("+shipped 1.0.0", "+mine 0.1.0")));
             assertEquals(expected, Set.copyOf(lines(trace)));
+            node.awaitLog("optional.jar is ignored: it is from an earlier release");
             node.awaitLog("copy.jar is ignored: the node uses the shipped in");
             node.awaitLog("0.1.0.SNAPSHOT is older than the installed 1.0.0");
         }

@@ -44,6 +44,10 @@ public record Installation(Path root) {
         return root.resolve("plugins");
     }
 
+    public Path optionalPlugins() {
+        return root.resolve("optional-plugins");
+    }
+
     /**
      * Returns the start script of the currently installed release, which may be newer than the
      * running one.

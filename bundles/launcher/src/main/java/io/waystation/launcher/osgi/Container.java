@@ -47,10 +47,10 @@ public final class Container {
     private final List<Bundle> installed = new ArrayList<>();
     private final Replacements replacements;
     private final ClientWait clientWait;
-    private final Path shippedPlugins;
+    private final Installation installation;
 
     private Container(Framework framework, Installation installation, Home home) {
-        shippedPlugins = installation.plugins();
+        this.installation = installation;
         this.framework = framework;
         clientWait = new ClientWait(framework, new StopFiles(home));
         replacements = new Replacements(framework, clientWait);
@@ -185,10 +185,7 @@ public final class Container {
                 .filter(bundle -> PLUGIN_WATCHER.equals(bundle.getSymbolicName()))
                 .forEach(bundle ->
                         PluginDirectory.register(
-                                framework.getBundleContext(),
-                                bundle,
-                                replacements,
-                                shippedPlugins));
+                                framework.getBundleContext(), bundle, replacements, installation));
         framework.adapt(FrameworkStartLevel.class).setStartLevel(StartLevels.PLUGIN_WATCH);
     }
 

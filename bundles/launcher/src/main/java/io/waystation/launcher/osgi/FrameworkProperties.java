@@ -79,7 +79,7 @@ final class FrameworkProperties {
      * Returns the class path packages that are exported to bundles, so that all bundles share one
      * copy.
      */
-    private static String systemPackages(Build build) {
+    static String systemPackages(Build build) {
         String slf4j = ";version=\"" + build.slf4jVersion() + "\"";
         return String.join(
                 ",",

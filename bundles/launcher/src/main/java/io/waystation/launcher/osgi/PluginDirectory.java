@@ -1,5 +1,6 @@
 package io.waystation.launcher.osgi;
 
+import io.waystation.launcher.home.Installation;
 import io.waystation.launcher.home.StartException;
 
 import org.jspecify.annotations.Nullable;
@@ -34,23 +35,26 @@ final class PluginDirectory implements InvocationHandler {
     private static final String INSTALLER = "org.apache.felix.fileinstall.ArtifactInstaller";
 
     private final Replacements replacements;
-    private final Path shipped;
+    private final Installation installation;
 
-    private PluginDirectory(Replacements replacements, Path shipped) {
-        this.shipped = shipped;
+    private PluginDirectory(Replacements replacements, Installation installation) {
+        this.installation = installation;
         this.replacements = replacements;
     }
 
     /** Registers this installer with the plugin watcher. */
     static void register(
-            BundleContext context, Bundle watcher, Replacements replacements, Path shipped) {
+            BundleContext context,
+            Bundle watcher,
+            Replacements replacements,
+            Installation installation) {
         try {
             Class<?> installer = watcher.loadClass(INSTALLER);
             Object proxy =
                     Proxy.newProxyInstance(
                             installer.getClassLoader(),
                             new Class<?>[] {installer},
-                            new PluginDirectory(replacements, shipped));
+                            new PluginDirectory(replacements, installation));
             context.registerService(INSTALLER, proxy, FrameworkUtil.asDictionary(Map.of()));
         } catch (ClassNotFoundException e) {
             throw new StartException("Unsupported plugin watcher: " + e.getMessage(), e);
@@ -86,10 +90,12 @@ final class PluginDirectory implements InvocationHandler {
         BundleName name = BundleName.of(file.toPath());
         return name.error() == null
                 && !replacements.isBuiltIn(name.symbolicName())
-                && !duplicatesShipped(file, name);
+                && !duplicatesShipped(file, name)
+                && !isOutdatedOptional(name);
     }
 
     private boolean duplicatesShipped(File file, BundleName name) {
+        Path shipped = installation.plugins();
         try {
             return !Files.isSameFile(shipped, file.toPath().resolveSibling("."))
                     && Replacements.jars(shipped).stream()
@@ -100,18 +106,32 @@ final class PluginDirectory implements InvocationHandler {
         }
     }
 
+    /** A copy from an earlier release may resolve, but uses internals that have changed. */
+    private boolean isOutdatedOptional(BundleName copy) {
+        return ReleaseBundles.jars(installation.optionalPlugins()).stream()
+                .map(BundleName::of)
+                .filter(own -> own.symbolicName().equals(copy.symbolicName()))
+                .anyMatch(own -> own.version().compareTo(copy.version()) > 0);
+    }
+
     private void install(File file) {
         BundleName name = BundleName.of(file.toPath());
         if (name.error() != null) {
             LOG.error("{} is not a plugin and is ignored: {}", file, name.error());
         } else if (replacements.isBuiltIn(name.symbolicName())) {
             replacements.apply(name.symbolicName(), file.toPath());
+        } else if (isOutdatedOptional(name)) {
+            LOG.warn(
+                    "{} is ignored: it is from an earlier release. Delete it, and run 'waystation"
+                            + " plugin install {}'",
+                    file,
+                    name.symbolicName());
         } else {
             LOG.warn(
                     "{} is ignored: the node uses the {} in {}. Delete the copy",
                     file,
                     name.symbolicName(),
-                    shipped);
+                    installation.plugins());
         }
     }
 }

@@ -92,22 +92,6 @@ final class OptionalPluginsTest extends PluginCluster {
         keepsTheStateOfAStoppedPlugin();
     }
 
-    @Test
-    void replacesACopyFromAnEarlierRelease() throws Exception {
-        startAtLatestLevel(Shape.STANDALONE, 1);
-        Map<String, String> outdated =
-                Map.of(
-                        "Bundle-SymbolicName",
-                        NAME,
-                        "Import-Package",
-                        "io.waystation.management.feature");
-        Files.write(jar(0, "copy.jar"), TestPlugin.jar("1.0.0", outdated, _ -> {}));
-        awaitVersions("FAILED 1.0.0");
-
-        cluster.admin().put(OPTIONAL, Map.of());
-        assertEquals("[]", cluster.admin().get("/bridges").toString());
-    }
-
     private void keepsTheStateOfAStoppedPlugin() {
         String key = DocumentType.BRIDGES.key();
         KeyValueCache store = node(0).service(NodeMetadata.class).orElseThrow().store();

@@ -50,6 +50,15 @@ final class PluginCommandsTest extends PluginCluster {
             String broken =
                     file(TestPlugin.jar("2.0.0", Map.of("Import-Package", "absent"), _ -> {}));
             assertRefused("imports the package absent", () -> run("plugin", "install", broken));
+            assertRefused(
+                    "imports the package absent",
+                    () -> run("plugin", "install", broken, "--dry-run"));
+            assertEquals("1.0.0", rollout().at("/release/version").asText());
+            Map<String, String> exported =
+                    Map.of(
+                            "Import-Package",
+                            "org.osgi.framework;version=\"[1.8,2)\",javax.net.ssl");
+            run("plugin", "install", file(TestPlugin.jar("2.0.0", exported, _ -> {})), "--dry-run");
             assertRefused("is not a JAR", () -> run("plugin", "install", file(new byte[0])));
             assertRefused(
                     "not a readable file", () -> run("plugin", "install", directory.toString()));

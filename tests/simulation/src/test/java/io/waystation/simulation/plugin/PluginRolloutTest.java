@@ -103,10 +103,13 @@ final class PluginRolloutTest extends PluginCluster {
         assertEquals(List.of("MISSING", "ACTIVE 0.9.0", "MISSING"), versions());
         assertArrayEquals(own, Files.readAllBytes(jar(1, "own.jar")));
 
-        install(
-                TestPlugin.jar("1.0.0", Map.of("Import-Package", "org.example.absent"), _ -> {}),
-                "ROLLED_BACK");
-        assertContains("imports the package org.example.absent", rollout().at("/steps/0/problem"));
+        byte[] incompatible =
+                TestPlugin.jar("1.0.0", Map.of("Import-Package", "org.example.absent"), _ -> {});
+        for (String route : List.of(PLUGINS, "/plugins")) {
+            assertRefused(
+                    "imports the package org.example.absent",
+                    () -> cluster.admin().upload(route, incompatible));
+        }
         assertEquals(List.of("MISSING", "ACTIVE 0.9.0", "MISSING"), versions());
     }
 

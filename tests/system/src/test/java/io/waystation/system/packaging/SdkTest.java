@@ -13,6 +13,8 @@ import org.junit.jupiter.api.io.TempDir;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
 
 /** Builds projects outside the checkout from the archive's SDK and Maven repository. */
@@ -33,6 +35,14 @@ final class SdkTest {
     void hasTheSpiWithItsJavadoc() throws IOException {
         try (JarFile spi = new JarFile(SDK.resolve("waystation-spi.jar").toFile())) {
             assertTrue(spi.stream().anyMatch(entry -> entry.getName().equals(STRATEGY + ".class")));
+            assertEquals(
+                    List.of(),
+                    spi.stream()
+                            .map(JarEntry::getName)
+                            .filter(name ->
+                                    name.endsWith(".class")
+                                            && !name.startsWith("io/waystation/spi/"))
+                            .toList());
         }
         assertTrue(read("javadoc/" + STRATEGY + ".html").contains("membersMax"));
         assertTrue(read("javadoc/index.html").contains("io.waystation.spi.protocol"));

@@ -4,9 +4,12 @@ import com.fasterxml.jackson.databind.JsonNode;
 
 import io.waystation.apiclient.ApiClient;
 import io.waystation.launcher.cli.ConsoleCommand;
+import io.waystation.launcher.cli.GlobalOptions;
 import io.waystation.launcher.cli.lifecycle.rolling.RollingOptions;
 import io.waystation.launcher.cli.lifecycle.rolling.RollingOptions.Restart;
+import io.waystation.launcher.home.Installation;
 import io.waystation.launcher.home.StartException;
+import io.waystation.launcher.text.ControlCharacters;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -52,12 +55,28 @@ final class RollingUpgradeCommand extends ConsoleCommand {
         }
         unanswered.forEach(err()::println);
         err().flush();
+        checkPlugins(client);
         String interrupted = "The upgrade was interrupted. Run it again to restart ";
         rolling.run(
                 this,
                 client,
                 new Restart(PATH, Map.of("all", all), interrupted, this::show),
                 this::finish);
+    }
+
+    private void checkPlugins(ApiClient client) {
+        List<UpgradePlugins.Loaded> added = UpgradePlugins.added(client.get("/cluster-plugins"));
+        // Without --all, only the nodes whose release changes are pending.
+        if (added.isEmpty() || client.get(PATH).path("pending").isEmpty()) {
+            return;
+        }
+        List<String> refusals =
+                new UpgradePlugins(Installation.find(), GlobalOptions.of(spec()).home().plugins())
+                        .refusals(added, line -> err().println(ControlCharacters.escape(line)));
+        err().flush();
+        if (!refusals.isEmpty()) {
+            throw new StartException(String.join("\n", refusals));
+        }
     }
 
     private void finish(ApiClient client) {

@@ -1,5 +1,7 @@
 package io.waystation.management.cluster.plugin;
 
+import io.waystation.internal.cluster.PackageClause;
+import io.waystation.internal.cluster.PluginCompatibility;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.core.state.Sha256;
@@ -93,6 +95,21 @@ public final class InstalledPlugins {
                 "PLUGIN_BUILT_IN",
                 "{0} is part of the installation. Upgrade the nodes to change it",
                 name);
+    }
+
+    /** Returns why a plugin's jar cannot run on this node; empty if no reason is known. */
+    public List<Text> incompatibilities(String name, byte[] jar) {
+        List<PackageClause> exports =
+                Arrays.stream(container.getBundles())
+                        .filter(bundle -> !name.equals(bundle.getSymbolicName()))
+                        .map(bundle -> bundle.getHeaders("").get(Constants.EXPORT_PACKAGE))
+                        .flatMap(header -> PackageClause.parse(header).stream())
+                        .toList();
+        try {
+            return new PluginCompatibility(exports).problems(jar, isShipped(name));
+        } catch (IOException e) {
+            throw PluginFile.unreadable(e);
+        }
     }
 
     /** Returns the jars in this node's directory that have the symbolic name, loaded or not. */

@@ -1,5 +1,6 @@
 package io.waystation.management.cluster.plugin;
 
+import io.waystation.internal.cluster.PackageClause;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.Rejection;
@@ -17,7 +18,6 @@ import java.util.jar.Attributes;
 import java.util.jar.JarInputStream;
 import java.util.jar.Manifest;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /**
  * The manifest data of an uploaded plugin jar, read before it is installed.
@@ -72,10 +72,9 @@ public record PluginFile(String symbolicName, String version, String imports, St
      * Returns the names of the imported packages, without attributes and without {@code java.*}.
      */
     public List<String> importedPackages() {
-        // A quoted attribute, such as a version range, can contain the separators.
-        return Stream.of(imports.replaceAll("\"[^\"]*\"", "").split("[,;]", -1))
-                .map(String::strip)
-                .filter(name -> !name.isEmpty() && !name.contains("=") && !name.startsWith("java."))
+        return PackageClause.parse(imports).stream()
+                .map(PackageClause::name)
+                .filter(name -> !name.startsWith("java."))
                 .toList();
     }
 
@@ -113,10 +112,14 @@ public record PluginFile(String symbolicName, String version, String imports, St
             }
             return manifest;
         } catch (IOException e) {
-            throw Reason.INVALID
-                    .because("PLUGIN_UNREADABLE", "The file cannot be read: {0}", Text.of(e))
-                    .causedBy(e);
+            throw unreadable(e);
         }
+    }
+
+    static ManagementException unreadable(IOException cause) {
+        return Reason.INVALID
+                .because("PLUGIN_UNREADABLE", "The file cannot be read: {0}", Text.of(cause))
+                .causedBy(cause);
     }
 
     private static String text(@Nullable String value) {

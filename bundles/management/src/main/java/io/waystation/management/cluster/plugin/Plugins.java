@@ -86,7 +86,7 @@ public final class Plugins {
      * @throws ManagementException INVALID if the jar is not an OSGi bundle
      */
     public PluginFile previewInstall(byte[] jar) {
-        return context.preview(INSTALL_PLUGIN, () -> requireNotShipped(PluginFile.read(jar)));
+        return context.preview(INSTALL_PLUGIN, () -> requireInstallable(PluginFile.read(jar), jar));
     }
 
     /**
@@ -100,17 +100,18 @@ public final class Plugins {
         context.change(
                 INSTALL_PLUGIN,
                 new Change(file.symbolicName(), "", file.version() + " sha256=" + file.sha256()),
-                () -> write(requireNotShipped(file), jar));
+                () -> write(requireInstallable(file, jar), jar));
         return file;
     }
 
-    /** The node would ignore a copy of a shipped plugin. */
-    private PluginFile requireNotShipped(PluginFile file) {
+    private PluginFile requireInstallable(PluginFile file, byte[] jar) {
         String name = file.symbolicName();
+        // The node would ignore a copy of a shipped plugin.
         if (installed.list().stream()
                 .anyMatch(plugin -> !plugin.isRemovable() && plugin.symbolicName().equals(name))) {
             throw new ManagementException(Reason.INVALID, InstalledPlugins.shipped(name));
         }
+        ManagementException.requireNone(installed.incompatibilities(name, jar));
         return file;
     }
 

@@ -1,5 +1,6 @@
 package io.waystation.management.cluster.plugin.rollout;
 
+import io.waystation.internal.cluster.PluginCompatibility;
 import io.waystation.launcherapi.ComponentFailures;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
@@ -147,11 +148,7 @@ record BundleProbe(BundleContext container) {
         }
         Matcher missing = MISSING_PACKAGE.matcher(String.valueOf(root.getMessage()));
         return missing.find()
-                ? Text.of(
-                        "PLUGIN_PACKAGE_MISSING",
-                        "The plugin imports the package {0}, which the node lacks in the required"
-                                + " version",
-                        missing.group(1))
+                ? PluginCompatibility.missingPackage(missing.group(1))
                 : Text.of(
                         "PLUGIN_FAILED",
                         "The plugin failed: {0}",

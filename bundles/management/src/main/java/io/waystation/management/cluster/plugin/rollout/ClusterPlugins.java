@@ -92,10 +92,10 @@ public final class ClusterPlugins {
             action = "INSTALL_PLUGIN",
             summary = "Previews installing the plugin whose jar is the body on all nodes")
     public RolloutPlan previewInstall(@Body byte[] jar) {
-        return context.preview(Plugins.INSTALL_PLUGIN, () -> plan(PluginFile.read(jar)));
+        return context.preview(Plugins.INSTALL_PLUGIN, () -> plan(PluginFile.read(jar), jar));
     }
 
-    private RolloutPlan plan(PluginFile file) {
+    private RolloutPlan plan(PluginFile file, byte[] jar) {
         List<String> strategies =
                 read().find(file.symbolicName())
                         .map(PluginOverview.Entry::strategies)
@@ -113,6 +113,8 @@ public final class ClusterPlugins {
                             file.symbolicName()));
         } else if (local.installed().isShipped(file.symbolicName())) {
             obstacles.add(InstalledPlugins.shipped(file.symbolicName()));
+        } else {
+            obstacles.addAll(local.installed().incompatibilities(file.symbolicName(), jar));
         }
         if (nodes.size() <= all.size() / 2) {
             obstacles.add(
@@ -178,7 +180,7 @@ public final class ClusterPlugins {
 
     private Rollout begin(PluginFile file, byte[] jar, boolean allowDowntime) {
         store.refresh();
-        RolloutPlan plan = plan(file);
+        RolloutPlan plan = plan(file, jar);
         plan.check(allowDowntime);
         local.jars().put(file.sha256(), target -> Channels.newOutputStream(target).write(jar));
         peers.requireAll(

@@ -11,9 +11,7 @@ import io.waystation.spi.text.Text;
 
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleException;
-import org.osgi.framework.Constants;
 import org.osgi.framework.startlevel.BundleStartLevel;
-import org.osgi.framework.wiring.FrameworkWiring;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,7 +19,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -165,19 +162,7 @@ final class OptionalLoader implements AutoCloseable {
     private Optional<Bundle> bundle() {
         return Stream.of(probe.container().getBundles())
                 .filter(each -> plugin.symbolicName().equals(each.getSymbolicName()))
-                .filter(each -> isFromRelease(each) || resolves(each))
                 .findFirst();
-    }
-
-    /**
-     * A copy that an operator made from an earlier release imports packages that no longer exist.
-     * It never runs, so this release's jar takes its place.
-     */
-    private boolean resolves(Bundle copy) {
-        return probe.container()
-                .getBundle(Constants.SYSTEM_BUNDLE_ID)
-                .adapt(FrameworkWiring.class)
-                .resolveBundles(List.of(copy));
     }
 
     private Path jar() throws IOException {
