@@ -43,7 +43,8 @@ final class AvailabilityMonitor {
         if (peer != null && own.role() == SiteRole.PRIMARY) {
             return own.obstacle() + ". See 'waystation dr status'";
         }
-        String detail = new LinkStates(options, context.topology()).of(context.name()).detail();
+        String detail =
+                new LinkStates(options, context.topology()).of(context.name()).detail().toString();
         if (detail.contains(Advice.failover(options.site(), context.name()))) {
             return own.obstacle() + ". " + detail;
         }

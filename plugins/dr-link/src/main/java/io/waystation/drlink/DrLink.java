@@ -8,7 +8,6 @@ import io.waystation.drlink.net.LinkServer;
 import io.waystation.drlink.protocol.Bandwidth;
 import io.waystation.drlink.stream.MirrorProgress;
 import io.waystation.internal.site.DisasterRecovery;
-import io.waystation.internal.site.DisasterRecovery.LinkReport;
 import io.waystation.internal.site.SiteConfiguration;
 import io.waystation.internal.site.SiteEpoch;
 import io.waystation.internal.site.SiteGroup;
@@ -168,17 +167,12 @@ public final class DrLink implements DisasterRecovery, AutoCloseable {
     }
 
     @Override
-    public List<DisasterRecovery.LinkState> status() {
-        return reports().stream().map(LinkReport::state).toList();
-    }
-
-    @Override
-    public List<LinkReport> reports() {
+    public List<LinkState> status() {
         Check.input(
                 !options.configuration().isWitness(),
                 "This node is the witness; ask a node of either site");
         topology.refresh();
-        return lastReports();
+        return lastStatus();
     }
 
     @Override
@@ -205,13 +199,8 @@ public final class DrLink implements DisasterRecovery, AutoCloseable {
     }
 
     @Override
-    public List<DisasterRecovery.LinkState> lastStatus() {
-        return lastReports().stream().map(LinkReport::state).toList();
-    }
-
-    @Override
-    public List<LinkReport> lastReports() {
-        return topology.groups().stream().map(new LinkStates(options, topology)::report).toList();
+    public List<LinkState> lastStatus() {
+        return topology.groups().stream().map(new LinkStates(options, topology)::of).toList();
     }
 
     @Override

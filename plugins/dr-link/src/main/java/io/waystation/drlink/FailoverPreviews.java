@@ -42,7 +42,9 @@ record FailoverPreviews(LinkOptions options, Topology topology) {
                 "The failover %s acknowledged messages. %s%s What only site %s has is unavailable until that site returns, and is then quarantined there."
                         .formatted(
                                 lost > 0 ? "loses" : "may lose",
-                                isSyncMirror ? protection.detail() : extent(link, site, lost),
+                                isSyncMirror
+                                        ? protection.detail().toString()
+                                        : extent(link, site, lost),
                                 caveat(target.status(), site, other),
                                 other);
         return new DisasterRecovery.FailoverPreview(

@@ -1,8 +1,7 @@
 package io.waystation.drlink;
 
-import io.waystation.drlink.LossEstimates.Estimate;
 import io.waystation.internal.site.DisasterRecovery;
-import io.waystation.internal.site.DisasterRecovery.LinkReport;
+import io.waystation.internal.site.DisasterRecovery.Protection;
 import io.waystation.internal.site.LogPoint;
 import io.waystation.internal.site.MirrorSeed;
 import io.waystation.internal.site.SeedingProgress;
@@ -36,10 +35,6 @@ record LinkStates(LinkOptions options, Topology topology) {
 
     private record Condition(String state, Text detail) {}
 
-    DisasterRecovery.LinkState of(GroupName group) {
-        return report(group).state();
-    }
-
     private SeedingProgress seeding(GroupName group, String mirror) {
         // The member with the lowest node id receives the snapshot from the primary.
         return topology.replicas(mirror, group).stream()
@@ -65,7 +60,7 @@ record LinkStates(LinkOptions options, Topology topology) {
                 .orElse(SiteEpoch.NONE);
     }
 
-    LinkReport report(GroupName group) {
+    DisasterRecovery.LinkState of(GroupName group) {
         List<ReplicaView> known = lastKnown(group);
         SiteEpoch epoch = newestEpoch(known);
         String primary =
@@ -91,26 +86,24 @@ record LinkStates(LinkOptions options, Topology topology) {
                         Stream.of(condition.detail, advice(group))
                                 .filter(text -> !text.isEmpty())
                                 .toList());
-        Estimate estimate =
+        Protection protection =
                 epoch.isLinked()
                         ? new LossEstimates(options, topology, group, epoch).estimate(lag)
                         : unlinked(group);
-        return new LinkReport(
-                new DisasterRecovery.LinkState(
-                        group,
-                        primary,
-                        mirror,
-                        epoch.number(),
-                        condition.state,
-                        lag,
-                        detail.toString(),
-                        estimate.protection(),
-                        seeding(group, mirror)),
+        return new DisasterRecovery.LinkState(
+                group,
+                primary,
+                mirror,
+                epoch.number(),
+                condition.state,
+                lag,
                 detail,
-                estimate.detail());
+                protection,
+                seeding(group, mirror));
     }
 
-    private LinkReport withoutPrimary(GroupName group, String primary, SiteEpoch epoch) {
+    private DisasterRecovery.LinkState withoutPrimary(
+            GroupName group, String primary, SiteEpoch epoch) {
         Text detail =
                 problem(topology.replicas(options.site(), group).stream())
                         .or(() -> topology.failure(options.peerSite()).map(Text::plain))
@@ -119,23 +112,21 @@ record LinkStates(LinkOptions options, Topology topology) {
                                         "NO_PRIMARY_SITE",
                                         "Neither site is the primary: check dr.primary, dr.site"
                                                 + " and the group's name at both sites"));
-        Estimate estimate = unlinked(group);
-        return new LinkReport(
-                new DisasterRecovery.LinkState(
-                        group,
-                        primary,
-                        "",
-                        epoch.number(),
-                        "unlinked",
-                        DisasterRecovery.Lag.UNKNOWN,
-                        detail.toString(),
-                        estimate.protection()),
+        Protection protection = unlinked(group);
+        return new DisasterRecovery.LinkState(
+                group,
+                primary,
+                "",
+                epoch.number(),
+                "unlinked",
+                DisasterRecovery.Lag.UNKNOWN,
                 detail,
-                estimate.detail());
+                protection,
+                SeedingProgress.NONE);
     }
 
-    private Estimate unlinked(GroupName group) {
-        return new Estimate(
+    private Protection unlinked(GroupName group) {
+        return new Protection(
                 options.mode(group).name().toLowerCase(Locale.ROOT),
                 "unknown",
                 "unknown",

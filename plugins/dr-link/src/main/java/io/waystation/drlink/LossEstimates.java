@@ -3,6 +3,7 @@ package io.waystation.drlink;
 import io.waystation.drlink.protocol.ModeReport;
 import io.waystation.drlink.protocol.ModeReport.Phase;
 import io.waystation.internal.site.DisasterRecovery;
+import io.waystation.internal.site.DisasterRecovery.Protection;
 import io.waystation.internal.site.SiteConfiguration;
 import io.waystation.internal.site.SiteEpoch;
 import io.waystation.internal.site.SiteStatus;
@@ -29,14 +30,6 @@ final class LossEstimates {
 
     /** The last reports of all replicas that were the primary site's master in the epoch. */
     private final List<ReplicaView> masters;
-
-    /** A {@link DisasterRecovery.Protection} whose detail has its codes. */
-    record Estimate(String mode, String modeInForce, String loss, long lostMessages, Text detail) {
-        DisasterRecovery.Protection protection() {
-            return new DisasterRecovery.Protection(
-                    mode, modeInForce, loss, lostMessages, detail.toString());
-        }
-    }
 
     private record Loss(String verdict, long messages, Text detail) {
         static Loss none(Text detail) {
@@ -93,7 +86,7 @@ final class LossEstimates {
     }
 
     /** Returns the group's protection, given the mirror's lag at the last contact. */
-    Estimate estimate(DisasterRecovery.Lag lag) {
+    Protection estimate(DisasterRecovery.Lag lag) {
         ReplicaView primary = primary();
         ModeReport mode = primary == null ? ModeReport.NONE : primary.group().mode();
         boolean isSync =
@@ -114,7 +107,7 @@ final class LossEstimates {
                                 "A failover is not automatic until the witness and the mirror's"
                                         + " nodes have recorded the mode.")
                         : mode.reason();
-        return new Estimate(
+        return new Protection(
                 isSync ? "sync" : "async",
                 primary == null
                         ? "unknown"

@@ -2,11 +2,9 @@ package io.waystation.internal.cluster;
 
 import io.waystation.spi.NodeId;
 import io.waystation.spi.cluster.FeatureLevel;
-import io.waystation.spi.text.Text;
 
 import org.osgi.annotation.versioning.ProviderType;
 
-import java.util.List;
 import java.util.Set;
 
 /** Reports and finalizes a rolling upgrade. An OSGi service on every node. Thread-safe. */
@@ -19,11 +17,6 @@ public interface ClusterUpgrade {
      * @param ignored unreachable nodes that must not prevent the upgrade from being finalized
      */
     UpgradeStatus status(Set<NodeId> ignored);
-
-    /** Returns the {@link UpgradeStatus#blockers} with their codes. Non-blocking. */
-    default List<Text> blockers(Set<NodeId> ignored) {
-        return status(ignored).blockers().stream().map(Text::plain).toList();
-    }
 
     /**
      * Raises the cluster to {@link FeatureLevel#LATEST}, and blocks for up to ten seconds until

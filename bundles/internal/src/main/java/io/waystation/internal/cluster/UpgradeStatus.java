@@ -1,5 +1,7 @@
 package io.waystation.internal.cluster;
 
+import io.waystation.spi.text.Text;
+
 import java.util.List;
 
 /**
@@ -16,7 +18,7 @@ public record UpgradeStatus(
         int featureLevel,
         int supportedLevel,
         List<NodeLevels> nodes,
-        List<String> blockers) {
+        List<Text> blockers) {
 
     public UpgradeStatus {
         nodes = List.copyOf(nodes);

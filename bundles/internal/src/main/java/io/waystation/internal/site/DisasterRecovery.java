@@ -41,12 +41,7 @@ public interface DisasterRecovery {
      *     configured mode is not in force
      */
     record Protection(
-            String mode, String modeInForce, String loss, long lostMessages, String detail) {
-        /** The protection of a group whose link does not report it. */
-        public static final Protection UNKNOWN =
-                new Protection(
-                        "async", "unknown", "unknown", -1, "The link cannot estimate the loss.");
-
+            String mode, String modeInForce, String loss, long lostMessages, Text detail) {
         /** Returns whether a failover now is proven to lose no acknowledged write. */
         public boolean isLossless() {
             return loss.equals("none");
@@ -71,51 +66,9 @@ public interface DisasterRecovery {
             int epoch,
             String state,
             Lag lag,
-            String detail,
+            Text detail,
             Protection protection,
-            SeedingProgress seeding) {
-        /** Creates a state without a seeding. */
-        public LinkState(
-                GroupName group,
-                String primary,
-                String mirror,
-                int epoch,
-                String state,
-                Lag lag,
-                String detail,
-                Protection protection) {
-            this(
-                    group,
-                    primary,
-                    mirror,
-                    epoch,
-                    state,
-                    lag,
-                    detail,
-                    protection,
-                    SeedingProgress.NONE);
-        }
-
-        /** Creates a state whose protection is unknown. */
-        public LinkState(
-                GroupName group,
-                String primary,
-                String mirror,
-                int epoch,
-                String state,
-                Lag lag,
-                String detail) {
-            this(group, primary, mirror, epoch, state, lag, detail, Protection.UNKNOWN);
-        }
-    }
-
-    /** A link's state, with the codes of its two details. */
-    record LinkReport(LinkState state, Text detail, Text protectionDetail) {
-        private static LinkReport plain(LinkState state) {
-            return new LinkReport(
-                    state, Text.plain(state.detail()), Text.plain(state.protection().detail()));
-        }
-    }
+            SeedingProgress seeding) {}
 
     /**
      * The result of a switchover or failover.
@@ -169,16 +122,6 @@ public interface DisasterRecovery {
      * poll. Does not block.
      */
     List<LinkState> lastStatus();
-
-    /** Returns {@link #status} with codes, by which the console translates the details. */
-    default List<LinkReport> reports() {
-        return status().stream().map(LinkReport::plain).toList();
-    }
-
-    /** Returns {@link #lastStatus} with codes. Does not block. */
-    default List<LinkReport> lastReports() {
-        return lastStatus().stream().map(LinkReport::plain).toList();
-    }
 
     /**
      * Returns the configured nodes of both sites, with their state as of the latest poll. Does not

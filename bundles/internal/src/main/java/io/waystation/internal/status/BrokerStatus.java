@@ -45,7 +45,7 @@ public record BrokerStatus(
      *
      * @param refusal why access control refuses it; empty if it does not
      */
-    public record Client(String id, String address, String accessKey, String refusal) {}
+    public record Client(String id, String address, String accessKey, Text refusal) {}
 
     /**
      * The numbers of messages that the clients of one zone wrote to and read from a topic in the
@@ -67,10 +67,5 @@ public record BrokerStatus(
      */
     public static BrokerStatus decode(Map<String, String> table) {
         return new StatusDecoder(table).decode();
-    }
-
-    /** Returns each {@link Client#refusal} in such a response with its code, by client id. */
-    public static Map<String, Text> decodeRefusals(Map<String, String> table) {
-        return new StatusDecoder(table).refusals();
     }
 }

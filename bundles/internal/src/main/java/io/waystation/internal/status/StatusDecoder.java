@@ -8,7 +8,6 @@ import io.waystation.spi.text.Text;
 
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -56,21 +55,15 @@ record StatusDecoder(Map<String, String> table) {
     private List<Client> clients() {
         return table.entrySet().stream()
                 .filter(entry -> entry.getKey().startsWith(CLIENT))
-                .map(StatusDecoder::client)
+                .map(this::client)
                 .toList();
     }
 
-    Map<String, Text> refusals() {
-        return clients().stream().collect(Collectors.toUnmodifiableMap(Client::id, this::refusal));
-    }
-
-    private Text refusal(Client client) {
-        return Text.decode(client.refusal(), text("refusalCodes " + client.id()));
-    }
-
-    private static Client client(Map.Entry<String, String> entry) {
+    private Client client(Map.Entry<String, String> entry) {
         String[] parts = entry.getValue().split("\t", 3);
-        return new Client(entry.getKey().substring(CLIENT.length()), parts[0], parts[1], parts[2]);
+        String id = entry.getKey().substring(CLIENT.length());
+        return new Client(
+                id, parts[0], parts[1], Text.decode(parts[2], text("refusalCodes " + id)));
     }
 
     private List<ZoneCount> zoneCounts() {

@@ -81,18 +81,13 @@ public record TlsFiles(Path certificate, @Nullable Path key, @Nullable Path pass
     }
 
     /**
-     * Returns the error message for an identity from these files that clients would refuse, or
-     * empty if they accept it.
+     * Returns the error for an identity from these files that clients would refuse, or empty if
+     * they accept it.
      *
      * @param hosts as for {@link ServerCertificates#rejection}
      */
-    public Optional<String> rejection(
+    public Optional<Text> rejection(
             String setting, TlsIdentity identity, Collection<String> hosts) {
-        return problem(setting, identity, hosts).map(Text::toString);
-    }
-
-    /** Returns {@link #rejection} with its code. */
-    public Optional<Text> problem(String setting, TlsIdentity identity, Collection<String> hosts) {
         return ServerCertificates.rejection(identity, hosts)
                 .map(reason ->
                         Text.of(

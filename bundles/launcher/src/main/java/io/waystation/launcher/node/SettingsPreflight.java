@@ -151,7 +151,7 @@ record SettingsPreflight(Home home, Settings running, Settings next) {
         }
         TlsFiles files = new TlsFiles(certificate, key, passwordFile);
         try {
-            return files.problem(setting, files.read(setting).identity(), hosts);
+            return files.rejection(setting, files.read(setting).identity(), hosts);
         } catch (WaystationException e) {
             return Optional.of(e.text());
         }

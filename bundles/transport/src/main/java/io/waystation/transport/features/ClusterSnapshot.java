@@ -177,7 +177,7 @@ record ClusterSnapshot(
                 own.state().activeLevel().number(),
                 FeatureLevel.LATEST.number(),
                 knownNodes().stream().map(this::levels).toList(),
-                blockers(ignored).stream().map(Text::toString).toList());
+                blockers(ignored));
     }
 
     private Optional<Text> blocker(NodeId node, boolean isIgnored) {

@@ -235,11 +235,6 @@ public final class NodeFeatures implements ClusterFeatures, ClusterUpgrade, Auto
     }
 
     @Override
-    public List<Text> blockers(Set<NodeId> ignored) {
-        return snapshot().blockers(ignored);
-    }
-
-    @Override
     public synchronized UpgradeStatus finalizeUpgrade(Set<NodeId> ignored) {
         ClusterSnapshot snapshot = snapshot();
         List<Text> blockers = snapshot.blockers(ignored);

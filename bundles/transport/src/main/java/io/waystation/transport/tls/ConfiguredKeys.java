@@ -5,6 +5,7 @@ import io.waystation.internal.tls.TlsFiles;
 import io.waystation.internal.tls.TlsIdentity;
 import io.waystation.spi.Check;
 import io.waystation.spi.WaystationException;
+import io.waystation.spi.text.Text;
 
 import org.jspecify.annotations.Nullable;
 
@@ -40,7 +41,8 @@ record ConfiguredKeys(@Nullable TlsIdentity identity, List<X509Certificate> trus
                 keys ->
                         files == null || keys.identity == null
                                 ? Optional.empty()
-                                : files.rejection(SETTING, keys.identity, setup.requiredHosts()));
+                                : files.rejection(SETTING, keys.identity, setup.requiredHosts())
+                                        .map(Text::toString));
     }
 
     private static ConfiguredKeys read(

@@ -335,7 +335,8 @@ public final class TlsService implements NodeTls, AutoCloseable {
                         content ->
                                 setting.startsWith("dr.")
                                         ? Optional.empty()
-                                        : files.rejection(setting, content.identity(), List.of()));
+                                        : files.rejection(setting, content.identity(), List.of())
+                                                .map(Text::toString));
         otherPorts.put(setting, watched);
         refresh();
         return watched;

@@ -79,7 +79,9 @@ final class SiteChangeTest {
             pair(sites.b, sites);
             pair(sites.a, sites);
 
-            sites.await("the refusal", () -> sites.b.state().detail().contains("unrelated logs"));
+            sites.await(
+                    "the refusal",
+                    () -> sites.b.state().detail().toString().contains("unrelated logs"));
             assertEquals(SiteRole.MIRROR, sites.b.status().role());
         }
     }

@@ -52,14 +52,14 @@ class SiteDefaultsTest {
                                     || sites.b.alarms().contains("DR_NO_PRIMARY"));
 
             assertEquals(SiteRole.MIRROR, sites.b.status().role());
-            for (String text : List.of(sites.b.state().detail(), alarm(sites.b))) {
+            for (String text : List.of(sites.b.state().detail().toString(), alarm(sites.b))) {
                 assertTrue(text.contains("link is asynchronous"), text);
                 assertTrue(text.contains("'waystation dr failover --to b --group g1'"), text);
             }
             sites.heal();
             sites.awaitMirrored();
             assertEquals(acknowledged, sites.a.read());
-            String protection = sites.b.state().protection().detail();
+            String protection = sites.b.state().protection().detail().toString();
             assertTrue(protection.contains("dr set mode=sync"), protection);
         }
     }
@@ -72,7 +72,9 @@ class SiteDefaultsTest {
             sites.addWitnessOnly();
             sites.start();
             sites.a.stop();
-            sites.await("the refusal", () -> sites.b.state().detail().contains("asynchronous"));
+            sites.await(
+                    "the refusal",
+                    () -> sites.b.state().detail().toString().contains("asynchronous"));
 
             sites.b.configure("failoverLoss", "accept");
 
@@ -112,7 +114,7 @@ class SiteDefaultsTest {
             sites.await("the alarm", () -> sites.b.alarms().contains("DR_NO_PRIMARY"));
 
             assertEquals(SiteRole.MIRROR, sites.b.status().role());
-            for (String text : List.of(sites.b.state().detail(), alarm(sites.b))) {
+            for (String text : List.of(sites.b.state().detail().toString(), alarm(sites.b))) {
                 assertTrue(text.contains("may have acknowledged writes"), text);
                 assertTrue(text.contains("dr failover --to b"), text);
             }
@@ -168,7 +170,7 @@ class SiteDefaultsTest {
 
             sites.await("the alarm", () -> sites.a.alarms().contains("DR_NO_PRIMARY"));
 
-            for (String text : List.of(sites.a.state().detail(), alarm(sites.a))) {
+            for (String text : List.of(sites.a.state().detail().toString(), alarm(sites.a))) {
                 assertTrue(text.contains("until it knows that site b has not taken over"), text);
                 assertTrue(text.contains("'waystation dr failover --to a --group g1'"), text);
             }

@@ -83,7 +83,9 @@ class SiteFencingTest {
         sites.a.start();
         sites.b.start();
         Map<Long, String> expected = sites.a.send("old", 10);
-        sites.await("the refusal", () -> sites.b.state().detail().contains("finalize-upgrade"));
+        sites.await(
+                "the refusal",
+                () -> sites.b.state().detail().toString().contains("finalize-upgrade"));
         assertRefused("no usable copy", () -> sites.b.link().failover(GROUP, "b"));
         sites.a.stop();
         sites.a.features = ClusterFeatures.latest();
@@ -104,7 +106,9 @@ class SiteFencingTest {
         sites.a.start();
         sites.b.start();
         sites.a.send("primary", 3);
-        sites.await("the refusal", () -> sites.a.state().detail().contains("unrelated logs"));
+        sites.await(
+                "the refusal",
+                () -> sites.a.state().detail().toString().contains("unrelated logs"));
         sites.a.link().reseed(GROUP, "b");
         sites.awaitMirrored();
         Path kept = sites.b.retained(sites.b.master()).getFirst().directory();
@@ -268,7 +272,9 @@ class SiteFencingTest {
         sites.a.send("x".repeat(10_000), 10);
         sites.a.stop();
         sites.heal();
-        sites.await("the denial", () -> sites.b.state().detail().contains("dr.lag.bytesMax"));
+        sites.await(
+                "the denial",
+                () -> sites.b.state().detail().toString().contains("dr.lag.bytesMax"));
         assertSendRefused(sites.b, "primary is site a");
         sites.b.link().failover(GROUP, "b");
         assertEquals(ResponseCode.SUCCESS, sites.b.trySend("promoted").code());
@@ -289,7 +295,9 @@ class SiteFencingTest {
         Map<Long, String> expected = sites.a.send("x".repeat(10_000), 10);
         sites.a.stopLinks();
         sites.heal();
-        sites.await("the denial", () -> sites.b.state().detail().contains("dr.lag.bytesMax"));
+        sites.await(
+                "the denial",
+                () -> sites.b.state().detail().toString().contains("dr.lag.bytesMax"));
         sites.cutConnections("a", "b");
         sites.cutConnections("a", "w");
 
@@ -311,7 +319,8 @@ class SiteFencingTest {
         Map<Long, String> expected = sites.a.send("mirrored", 3);
         sites.awaitMirrored();
         sites.b.isDiskStalled = true;
-        sites.await("the report", () -> sites.a.state().detail().contains("b1 has stalled"));
+        sites.await(
+                "the report", () -> sites.a.state().detail().toString().contains("b1 has stalled"));
 
         sites.a.isDiskStalled = true;
         sites.await("the alarm after three leases", () -> sites.a.alarms().contains("DR_LINK"));

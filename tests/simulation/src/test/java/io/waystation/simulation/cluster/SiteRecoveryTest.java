@@ -66,7 +66,12 @@ class SiteRecoveryTest {
             sites.b.start();
             sites.await(
                     "the refusal",
-                    () -> sites.a.state().detail().contains("Upgrade and finalize the mirror"));
+                    () ->
+                            sites.a
+                                    .state()
+                                    .detail()
+                                    .toString()
+                                    .contains("Upgrade and finalize the mirror"));
             Map<Long, String> expected = sites.a.send("unharmed", 3);
             sites.await("the alarm", () -> sites.a.alarms().contains("DR_LINK"));
 

@@ -122,7 +122,8 @@ class SiteRestoreTest {
             sites.a.stop();
             sites.cutConnections("b", "a");
             sites.await(
-                    "the mirror to be idle", () -> sites.b.state().detail().startsWith("Site a"));
+                    "the mirror to be idle",
+                    () -> sites.b.state().detail().toString().startsWith("Site a"));
 
             sites.a.restore(backup, 0);
             sites.a.start();
@@ -141,13 +142,13 @@ class SiteRestoreTest {
     private static void assertFailoverKeepsBothHistories(TwoSites sites, Map<Long, String> expected)
             throws Exception {
         Map<Long, String> second = sites.a.send("again", 30);
-        sites.await("the advice", () -> sites.b.state().detail().contains("fail over"));
+        sites.await("the advice", () -> sites.b.state().detail().toString().contains("fail over"));
         sites.a.stop();
         sites.await(
                 "the loss of the primary",
                 () -> {
                     DisasterRecovery.LinkState link = sites.b.state();
-                    assertEquals(DisasterRecovery.Lag.UNKNOWN, link.lag(), link::detail);
+                    assertEquals(DisasterRecovery.Lag.UNKNOWN, link.lag(), link::toString);
                     return link.state().equals("disconnected");
                 });
         assertEquals(-1, sites.b.link().previewFailover(GROUP, "b").lostMessages());
@@ -177,7 +178,8 @@ class SiteRestoreTest {
             sites.a.restore(backup, 0);
             sites.a.start();
             Map<Long, String> expected = sites.a.send("again", 10);
-            sites.await("the advice", () -> sites.b.state().detail().contains("fail over"));
+            sites.await(
+                    "the advice", () -> sites.b.state().detail().toString().contains("fail over"));
             NodeId former = sites.b.master();
             NodeId next =
                     sites.b.nodes.stream()
@@ -224,7 +226,7 @@ class SiteRestoreTest {
             sites.b.start();
             sites.await("the fence", () -> sites.a.status().role() == SiteRole.FENCED);
             sites.await("the link", () -> sites.a.state().state().equals("blocked"));
-            String advice = sites.a.state().detail();
+            String advice = sites.a.state().detail().toString();
             sites.a.link().reseed(GROUP, "b");
 
             assertTrue(advice.contains("dr failover --to a"), advice);
@@ -288,7 +290,8 @@ class SiteRestoreTest {
             sites.a.restore(backup, 0);
             sites.a.start();
             sites.b.start();
-            sites.await("the advice", () -> sites.b.state().detail().contains("fail over"));
+            sites.await(
+                    "the advice", () -> sites.b.state().detail().toString().contains("fail over"));
 
             sites.a.stop();
             sites.await("the alarm", () -> sites.b.alarms().contains("DR_NO_PRIMARY"));
@@ -356,7 +359,9 @@ class SiteRestoreTest {
             sites.b.start();
             sites.b.master();
             sites.b.link().failover(GROUP, "b");
-            sites.await("the advice", () -> sites.a.state().detail().contains("reseed --site a"));
+            sites.await(
+                    "the advice",
+                    () -> sites.a.state().detail().toString().contains("reseed --site a"));
 
             sites.a.link().reseed(GROUP, "a");
             sites.awaitMirrored();
@@ -404,7 +409,8 @@ class SiteRestoreTest {
             sites.a.stop();
             sites.a.features = ClusterFeatures.latest();
             sites.a.start();
-            sites.await("the refusal", () -> sites.b.state().detail().contains("finalize"));
+            sites.await(
+                    "the refusal", () -> sites.b.state().detail().toString().contains("finalize"));
             sites.a.send("the mirror is at level 2", 1);
             assertTrue(lineage(sites.a).epochs().isEmpty());
             sites.await(

@@ -49,7 +49,9 @@ class SiteTakeoverTest {
             sites.b.stop();
             sites.a.configure("startupWaitMs", 0);
             sites.a.start();
-            sites.await("the advice", () -> sites.a.state().detail().contains("failover --to a"));
+            sites.await(
+                    "the advice",
+                    () -> sites.a.state().detail().toString().contains("failover --to a"));
             DisasterRecovery.FailoverPreview preview = sites.a.link().previewFailover(GROUP, "a");
             assertEquals(sites.a.status().committed().position(), preview.position());
             assertEquals(-1, preview.lostMessages());
@@ -144,7 +146,9 @@ class SiteTakeoverTest {
             assertEquals(ResponseCode.SERVICE_NOT_AVAILABLE, sites.a.trySend("refused").code());
             assertEquals(ResponseCode.SUCCESS, sites.b.trySend("unharmed").code());
             assertTrue(sites.a.alarms().contains("DR_NO_PRIMARY"));
-            assertTrue(sites.a.state().detail().contains("dr failover --to a"), sites.a::toString);
+            assertTrue(
+                    sites.a.state().detail().toString().contains("dr failover --to a"),
+                    sites.a::toString);
         }
     }
 
@@ -353,7 +357,7 @@ class SiteTakeoverTest {
                     "the refusal",
                     () ->
                             sites.b.link().status().stream()
-                                    .map(DisasterRecovery.LinkState::detail)
+                                    .map(link -> link.detail().toString())
                                     .anyMatch(detail -> detail.contains("The witness knows")));
             assertEquals(ResponseCode.SERVICE_NOT_AVAILABLE, send(empty));
             sites.await("a send at a", () -> send(primary) == ResponseCode.SUCCESS);

@@ -106,7 +106,13 @@ class SynchronousLinkTest {
             sites.cut("a", "b");
             sites.await(
                     "the attempt",
-                    () -> sites.a.state().protection().detail().contains("has recorded that"));
+                    () ->
+                            sites.a
+                                    .state()
+                                    .protection()
+                                    .detail()
+                                    .toString()
+                                    .contains("has recorded that"));
             assertNotEquals(ResponseCode.SUCCESS, sites.a.trySend("unrecorded").code());
             assertTrue(sites.a.status().isSynchronous());
             sites.await("the failover", () -> sites.b.status().obstacle().isEmpty());
@@ -131,7 +137,13 @@ class SynchronousLinkTest {
             sites.cut("a", "b");
             sites.await(
                     "the witness's proof",
-                    () -> sites.a.state().protection().detail().startsWith("The witness confirms"));
+                    () ->
+                            sites.a
+                                    .state()
+                                    .protection()
+                                    .detail()
+                                    .toString()
+                                    .startsWith("The witness confirms"));
             sites.b.stop();
             sites.await("the failover", () -> sites.a.status().obstacle().isEmpty());
             assertTrue(sites.a.read().entrySet().containsAll(sent.entrySet()));
@@ -145,7 +157,9 @@ class SynchronousLinkTest {
             sites.a.stop();
             DisasterRecovery.Protection protection = sites.b.state().protection();
             assertEquals("unknown", protection.loss());
-            assertTrue(protection.detail().contains("Without a witness"), protection.detail());
+            assertTrue(
+                    protection.detail().toString().contains("Without a witness"),
+                    protection.detail().toString());
             sites.b.link().failover(LinkedSite.GROUP, "b");
             assertEquals(sent, sites.b.read());
         }
@@ -166,7 +180,9 @@ class SynchronousLinkTest {
             sites.await("the loss", () -> sites.b.state().state().equals("disconnected"));
             DisasterRecovery.Protection protection = sites.b.state().protection();
             assertEquals("unknown", protection.loss());
-            assertTrue(protection.detail().contains("change of the sites"), protection.detail());
+            assertTrue(
+                    protection.detail().toString().contains("change of the sites"),
+                    protection.detail().toString());
             String preview = sites.b.link().previewFailover(LinkedSite.GROUP, "b").detail();
             assertTrue(preview.contains("Make sure that site a is down"), preview);
         }
@@ -188,7 +204,12 @@ class SynchronousLinkTest {
             sites.a.stop();
             sites.await(
                     "the refusal",
-                    () -> sites.b.state().detail().contains("cannot fail over: its mode is sync"));
+                    () ->
+                            sites.b
+                                    .state()
+                                    .detail()
+                                    .toString()
+                                    .contains("cannot fail over: its mode is sync"));
             assertEquals(SiteRole.MIRROR, sites.b.status().role());
             assertTrue(
                     sites.b
@@ -219,7 +240,7 @@ class SynchronousLinkTest {
                             () ->
                                     Optional.of(sites.b.state().protection())
                                             .filter(seen -> !seen.loss().equals("unknown")));
-            assertEquals("some", protection.loss(), protection.detail());
+            assertEquals("some", protection.loss(), protection.detail().toString());
         }
     }
 
@@ -242,7 +263,7 @@ class SynchronousLinkTest {
             sites.heal();
 
             awaitRefusedTakeover(sites);
-            String detail = sites.b.state().detail();
+            String detail = sites.b.state().detail().toString();
             assertTrue(detail.contains("dr failover --to a"), detail);
             assertTrue(sites.a.link().failover(LinkedSite.GROUP, "a").changed());
             assertEquals(sent, sites.a.read());
@@ -267,7 +288,7 @@ class SynchronousLinkTest {
             sites.a.restore(backup, 0);
             sites.a.start();
             sites.b.start();
-            sites.await("the advice", () -> sites.b.state().detail().contains("reseed"));
+            sites.await("the advice", () -> sites.b.state().detail().toString().contains("reseed"));
             sites.b.link().reseed(LinkedSite.GROUP, "b");
             sites.awaitMirrored();
 
@@ -279,6 +300,7 @@ class SynchronousLinkTest {
                                             .filter(seen ->
                                                     seen.modeInForce().equals("sync")
                                                             || seen.detail()
+                                                                    .toString()
                                                                     .contains("switch" + " over")));
             assertEquals("catching-up", protection.modeInForce());
             sites.a.link().switchover(LinkedSite.GROUP, "b");
@@ -297,7 +319,9 @@ class SynchronousLinkTest {
             sites.a.send("asynchronous", 1);
             DisasterRecovery.Protection protection = sites.b.state().protection();
             assertEquals("async", protection.modeInForce());
-            assertTrue(protection.detail().contains("finalize-upgrade"), protection.detail());
+            assertTrue(
+                    protection.detail().toString().contains("finalize-upgrade"),
+                    protection.detail().toString());
             sites.await("the witness's vote", () -> Files.exists(witnessVote(sites)));
             assertTrue(Files.readString(witnessVote(sites)).startsWith("1 "));
         }
@@ -335,7 +359,12 @@ class SynchronousLinkTest {
     private static void awaitRefusedTakeover(TwoSites sites) {
         sites.await(
                 "the refusal",
-                () -> sites.b.state().detail().contains("cannot fail over: its mode is sync"));
+                () ->
+                        sites.b
+                                .state()
+                                .detail()
+                                .toString()
+                                .contains("cannot fail over: its mode is sync"));
         assertEquals(SiteRole.MIRROR, sites.b.status().role());
         assertEquals("unknown", sites.b.state().protection().loss());
         DisasterRecovery.FailoverPreview preview =

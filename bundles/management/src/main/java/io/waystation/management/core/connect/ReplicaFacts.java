@@ -5,7 +5,6 @@ import io.waystation.internal.status.ReplicaStatistics;
 import io.waystation.management.core.connect.Replica.State;
 import io.waystation.spi.Term;
 import io.waystation.spi.alarm.ReplicaAlarm;
-import io.waystation.spi.text.Text;
 
 import java.util.List;
 import java.util.Locale;
@@ -15,16 +14,10 @@ import java.util.stream.Stream;
 /**
  * The status that a replica has reported, together with the replica's address. Immutable.
  *
- * @param refusals why access control refuses the clients in the status, by client id
  * @param isRelayed whether its node supplied the status, because its client port did not respond
  * @param repeats the messages that it has acknowledged as repeats since its node started
  */
-public record ReplicaFacts(
-        String address,
-        BrokerStatus status,
-        Map<String, Text> refusals,
-        boolean isRelayed,
-        long repeats) {
+public record ReplicaFacts(String address, BrokerStatus status, boolean isRelayed, long repeats) {
 
     /** The status of a replica that does not respond. */
     public static final ReplicaFacts NONE = new ReplicaFacts("", Map.of());
@@ -34,17 +27,11 @@ public record ReplicaFacts(
      * information.
      */
     public ReplicaFacts(String address, Map<String, String> table) {
-        this(
-                address,
-                BrokerStatus.decode(table),
-                BrokerStatus.decodeRefusals(table),
-                false,
-                repeatsIn(table));
+        this(address, BrokerStatus.decode(table), false, repeatsIn(table));
     }
 
     static ReplicaFacts relayed(String address, Map<String, String> table) {
-        return new ReplicaFacts(
-                address, BrokerStatus.decode(table), Map.of(), true, repeatsIn(table));
+        return new ReplicaFacts(address, BrokerStatus.decode(table), true, repeatsIn(table));
     }
 
     private static long repeatsIn(Map<String, String> table) {

@@ -34,13 +34,13 @@ public record Upgrade(
             int supportedLevel,
             String clusterId) {}
 
-    static Upgrade of(UpgradeStatus status, List<Text> blockers, List<UpgradeChoice> choices) {
+    static Upgrade of(UpgradeStatus status, List<UpgradeChoice> choices) {
         return new Upgrade(
                 status.clusterId(),
                 status.featureLevel(),
                 status.supportedLevel(),
                 status.nodes().stream().map(Upgrade::member).toList(),
-                blockers,
+                status.blockers(),
                 choices.stream()
                         .map(choice -> new Choice(choice.key(), choice.values(), choice.question()))
                         .toList());

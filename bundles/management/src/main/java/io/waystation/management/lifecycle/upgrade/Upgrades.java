@@ -76,7 +76,7 @@ public final class Upgrades {
                 FINALIZE_UPGRADE,
                 () -> {
                     Set<NodeId> ignored = nodeIds(ignoreNodes);
-                    return describe(cluster.status(ignored), ignored);
+                    return describe(cluster.status(ignored));
                 });
     }
 
@@ -105,7 +105,7 @@ public final class Upgrades {
                 new Change("feature level", Integer.toString(before.featureLevel()), after),
                 () -> {
                     // Nothing is stored while an older node may still run.
-                    List<Text> blockers = cluster.blockers(ignored);
+                    List<Text> blockers = cluster.status(ignored).blockers();
                     if (blockers.isEmpty()) {
                         choose(openChoices(before), choices);
                     } else if (!openChoices(before).isEmpty()) {
@@ -119,9 +119,8 @@ public final class Upgrades {
                 });
     }
 
-    private Upgrade describe(UpgradeStatus status, Set<NodeId> ignored) {
-        return Upgrade.of(
-                status, cluster.blockers(ignored), List.copyOf(openChoices(status).keySet()));
+    private Upgrade describe(UpgradeStatus status) {
+        return Upgrade.of(status, List.copyOf(openChoices(status).keySet()));
     }
 
     private Map<UpgradeChoice, ChoiceSource> openChoices(UpgradeStatus status) {
@@ -155,7 +154,7 @@ public final class Upgrades {
 
     private Upgrade raise(Set<NodeId> ignored) {
         try {
-            return describe(cluster.finalizeUpgrade(ignored), ignored);
+            return describe(cluster.finalizeUpgrade(ignored));
         } catch (WaystationException e) {
             Reason reason = e.category() == Category.ERROR ? Reason.CONFLICT : Reason.FAILED;
             throw new ManagementException(reason, Text.of(e), e);

@@ -164,9 +164,9 @@ record PairingObserver(LocalSite local) {
     }
 
     private Step mirroring(String group) {
-        return local.link().map(DisasterRecovery::lastReports).orElse(List.of()).stream()
-                .filter(link -> link.state().group().value().equals(group))
-                .map(link -> new Step(Kind.MIRROR, group, status(link.state()), detail(link)))
+        return local.link().map(DisasterRecovery::lastStatus).orElse(List.of()).stream()
+                .filter(link -> link.group().value().equals(group))
+                .map(link -> new Step(Kind.MIRROR, group, status(link), detail(link)))
                 .findFirst()
                 .orElse(
                         new Step(
@@ -184,8 +184,7 @@ record PairingObserver(LocalSite local) {
         };
     }
 
-    private static Text detail(DisasterRecovery.LinkReport report) {
-        DisasterRecovery.LinkState link = report.state();
+    private static Text detail(DisasterRecovery.LinkState link) {
         SeedingProgress seeding = link.seeding();
         Text state =
                 link.state().equals("seeding") && seeding.totalBytes() > 0
@@ -197,7 +196,7 @@ record PairingObserver(LocalSite local) {
                         : link.state().equals("mirroring")
                                 ? Text.of("PAIRING_MIRRORING", "mirroring")
                                 : Text.plain(link.state());
-        return link.detail().isEmpty() ? state : Text.concat(state, ": ", report.detail());
+        return link.detail().isEmpty() ? state : Text.concat(state, ": ", link.detail());
     }
 
     private Optional<Step> witness(SiteExchange.View view) {

@@ -60,8 +60,7 @@ public final class Sites {
             long seedingReusedBytes,
             long seedingTransferredBytes,
             long seedingTotalBytes) {
-        static Link of(DisasterRecovery.LinkReport report) {
-            DisasterRecovery.LinkState link = report.state();
+        static Link of(DisasterRecovery.LinkState link) {
             DisasterRecovery.Lag lag = link.lag();
             return new Link(
                     link.group().value(),
@@ -72,12 +71,12 @@ public final class Sites {
                     lag.messages(),
                     lag.bytes(),
                     lag.millis() < 0 ? -1 : lag.millis() / 1000.0,
-                    report.detail(),
+                    link.detail(),
                     link.protection().mode(),
                     link.protection().modeInForce(),
                     link.protection().loss(),
                     link.protection().lostMessages(),
-                    report.protectionDetail(),
+                    link.protection().detail(),
                     link.seeding().reusedBytes(),
                     link.seeding().transferredBytes(),
                     link.seeding().totalBytes());
@@ -165,7 +164,7 @@ public final class Sites {
             summary = "Lists the DR link of each broker group")
     public List<Link> status() {
         return context.read(
-                SEE_SITES, () -> withLink(link -> link.reports().stream().map(Link::of).toList()));
+                SEE_SITES, () -> withLink(link -> link.status().stream().map(Link::of).toList()));
     }
 
     /**

@@ -32,8 +32,7 @@ public record SeenClient(String id, String address, String accessKey, Text refus
                                 client.id(),
                                 client.address(),
                                 client.accessKey(),
-                                broker.refusals()
-                                        .getOrDefault(client.id(), Text.plain(client.refusal()))),
+                                client.refusal()),
                         (one, other) -> one.refusal.isEmpty() ? other : one);
             }
         }

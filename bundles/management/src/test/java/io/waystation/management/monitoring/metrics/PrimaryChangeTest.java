@@ -4,7 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.waystation.internal.site.DisasterRecovery.Lag;
 import io.waystation.internal.site.DisasterRecovery.LinkState;
+import io.waystation.internal.site.DisasterRecovery.Protection;
+import io.waystation.internal.site.SeedingProgress;
 import io.waystation.spi.GroupName;
+import io.waystation.spi.text.Text;
 
 import org.junit.jupiter.api.Test;
 
@@ -17,7 +20,16 @@ final class PrimaryChangeTest {
 
     private void sample(long atMs, String group, String primary, int epoch) {
         LinkState link =
-                new LinkState(new GroupName(group), primary, "", epoch, "", Lag.UNKNOWN, "");
+                new LinkState(
+                        new GroupName(group),
+                        primary,
+                        "",
+                        epoch,
+                        "",
+                        Lag.UNKNOWN,
+                        Text.EMPTY,
+                        new Protection("async", "async", "unknown", -1, Text.EMPTY),
+                        SeedingProgress.NONE);
         Map<Series, Double> values = new HashMap<>();
         PrimaryChange.addCharted(List.of(link), values);
         values.forEach((series, value) -> timeline.add(atMs, series, value));
