@@ -54,10 +54,7 @@ final class PluginCommandsTest extends PluginCluster {
                     "imports the package absent",
                     () -> run("plugin", "install", broken, "--dry-run"));
             assertEquals("1.0.0", rollout().at("/release/version").asText());
-            Map<String, String> exported =
-                    Map.of(
-                            "Import-Package",
-                            "org.osgi.framework;version=\"[1.8,2)\",javax.net.ssl");
+            Map<String, String> exported = Map.of("Import-Package", "org.osgi.framework");
             run("plugin", "install", file(TestPlugin.jar("2.0.0", exported, _ -> {})), "--dry-run");
             assertRefused("is not a JAR", () -> run("plugin", "install", file(new byte[0])));
             assertRefused(
