@@ -19,6 +19,7 @@ import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -35,6 +36,21 @@ final class GroupLayoutTest {
         @Override
         public Optional<ClusterId> clusterId() {
             return Optional.empty();
+        }
+
+        @Override
+        public boolean isJoining() {
+            return false;
+        }
+
+        @Override
+        public OptionalInt convertedFrom() {
+            return OptionalInt.empty();
+        }
+
+        @Override
+        public boolean isRejoining() {
+            return false;
         }
     }
 

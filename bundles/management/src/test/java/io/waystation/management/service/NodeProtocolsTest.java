@@ -130,5 +130,20 @@ final class NodeProtocolsTest {
         public OptionalInt convertedFrom() {
             return OptionalInt.of(2);
         }
+
+        @Override
+        public boolean isJoining() {
+            return false;
+        }
+
+        @Override
+        public boolean isUpgradedFromFirstRelease() {
+            return false;
+        }
+
+        @Override
+        public boolean isRejoining() {
+            return false;
+        }
     }
 }

@@ -46,30 +46,22 @@ public interface ClusterFeatures {
     Optional<ClusterId> clusterId();
 
     /** Returns whether this node is new or emptied, and has yet to join or form a cluster. */
-    default boolean isJoining() {
-        return false;
-    }
+    boolean isJoining();
 
     /**
      * Returns the level from which the data was raised to {@link FeatureLevel#BASE}, or empty if it
      * was not. The result outlasts restarts, so that an interrupted conversion can be completed.
      */
-    default OptionalInt convertedFrom() {
-        return OptionalInt.empty();
-    }
+    OptionalInt convertedFrom();
 
     /** Returns whether this cluster or standalone node was created by the first release. */
-    default boolean isUpgradedFromFirstRelease() {
-        return false;
-    }
+    boolean isUpgradedFromFirstRelease();
 
     /**
      * Returns whether this node has lost its data and has not reached its cluster's controller yet.
      * Such a node must wait for the existing controller instead of bootstrapping a new one.
      */
-    default boolean isRejoining() {
-        return false;
-    }
+    boolean isRejoining();
 
     /** Returns whether this node refuses peers that have another cluster id. */
     default boolean isIdConfirmed() {
@@ -85,17 +77,10 @@ public interface ClusterFeatures {
     }
 
     /**
-     * Returns the standard error message for a feature that requires a higher feature level than
-     * the active one.
+     * Returns the error for a feature that requires a higher feature level than the active one.
      *
-     * @param feature the feature's name, such as {@code "A DR link"}; it is used as the start of
-     *     the message
+     * @param feature the feature's name, such as {@code "A DR link"}; it starts the message
      */
-    default String refusal(FeatureLevel required, String feature) {
-        return obstacle(required, feature).toString();
-    }
-
-    /** Returns {@link #refusal} with its code. */
     default Text obstacle(FeatureLevel required, String feature) {
         return Text.of(
                 "FEATURE_LEVEL_REQUIRED",
@@ -126,8 +111,8 @@ public interface ClusterFeatures {
     /**
      * Checks that the cluster has enabled the required feature level.
      *
-     * @throws WaystationException ({@code ERROR}) with the message from {@link #refusal} if the
-     *     level is not enabled
+     * @throws WaystationException ({@code ERROR}) with the {@link #obstacle} if the level is not
+     *     enabled
      */
     default void require(FeatureLevel required, String feature) {
         if (!isEnabled(required)) {

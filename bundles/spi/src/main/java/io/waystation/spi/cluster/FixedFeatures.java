@@ -3,6 +3,7 @@ package io.waystation.spi.cluster;
 import org.jspecify.annotations.Nullable;
 
 import java.util.Optional;
+import java.util.OptionalInt;
 
 /** A constant feature level and cluster id. */
 record FixedFeatures(FeatureLevel level, @Nullable ClusterId id) implements ClusterFeatures {
@@ -10,5 +11,25 @@ record FixedFeatures(FeatureLevel level, @Nullable ClusterId id) implements Clus
     @Override
     public Optional<ClusterId> clusterId() {
         return Optional.ofNullable(id);
+    }
+
+    @Override
+    public boolean isJoining() {
+        return false;
+    }
+
+    @Override
+    public OptionalInt convertedFrom() {
+        return OptionalInt.empty();
+    }
+
+    @Override
+    public boolean isUpgradedFromFirstRelease() {
+        return false;
+    }
+
+    @Override
+    public boolean isRejoining() {
+        return false;
     }
 }

@@ -28,6 +28,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Random;
 
 /**
@@ -127,5 +128,25 @@ final class SiteNodes implements KeyValueCache.Source, ClusterFeatures, AutoClos
     @Override
     public void close() {
         running.values().forEach(NodeSites::close);
+    }
+
+    @Override
+    public boolean isJoining() {
+        return false;
+    }
+
+    @Override
+    public OptionalInt convertedFrom() {
+        return OptionalInt.empty();
+    }
+
+    @Override
+    public boolean isUpgradedFromFirstRelease() {
+        return false;
+    }
+
+    @Override
+    public boolean isRejoining() {
+        return false;
     }
 }
