@@ -3,6 +3,7 @@ package io.waystation.launcher.cli.lifecycle;
 import com.fasterxml.jackson.databind.JsonNode;
 
 import io.waystation.apiclient.ApiClient;
+import io.waystation.apiclient.ApiException;
 import io.waystation.launcher.cli.ConsoleCommand;
 import io.waystation.launcher.cli.GlobalOptions;
 import io.waystation.launcher.cli.lifecycle.rolling.RollingOptions;
@@ -10,6 +11,7 @@ import io.waystation.launcher.cli.lifecycle.rolling.RollingOptions.Restart;
 import io.waystation.launcher.home.Installation;
 import io.waystation.launcher.home.StartException;
 import io.waystation.launcher.text.ControlCharacters;
+import io.waystation.spi.cluster.FeatureLevel;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -49,7 +51,7 @@ final class RollingUpgradeCommand extends ConsoleCommand {
             throw new StartException("--choose needs --finalize.");
         }
         // List the choices before any node restarts, which includes the dry run.
-        List<String> unanswered = choices.unanswered(client, client.get("/cluster"));
+        List<String> unanswered = choices.unanswered(client, rollableStatus(client));
         if (isFinalizing && !unanswered.isEmpty()) {
             throw new StartException(String.join("\n", unanswered));
         }
@@ -77,6 +79,33 @@ final class RollingUpgradeCommand extends ConsoleCommand {
         if (!refusals.isEmpty()) {
             throw new StartException(String.join("\n", refusals));
         }
+    }
+
+    /** Returns {@code GET /cluster}, unless the cluster is too old for a rolling upgrade. */
+    private static JsonNode rollableStatus(ApiClient client) {
+        JsonNode status;
+        try {
+            status = client.get("/cluster");
+        } catch (ApiException e) {
+            throw e.isNotFound() ? tooOld("this cluster runs an earlier release") : e;
+        }
+        int base = FeatureLevel.BASE.number();
+        for (JsonNode node : status.path("nodes")) {
+            if (node.path("reachable").asBoolean() && node.path("supportedLevel").asInt() < base) {
+                throw tooOld("node " + node.path("node").asText() + " runs an earlier release");
+            }
+        }
+        int level = status.path("featureLevel").asInt();
+        if (level < base) {
+            throw tooOld("this cluster is at feature level " + level);
+        }
+        return status;
+    }
+
+    private static StartException tooOld(String cause) {
+        return new StartException(
+                "A rolling upgrade starts from the last release, finalized at feature level %s, but %s. %s"
+                        .formatted(FeatureLevel.BASE, cause, FeatureLevel.WAYS_FORWARD));
     }
 
     private void finish(ApiClient client) {
