@@ -9,12 +9,18 @@ import io.waystation.client.ClientOptions;
 import io.waystation.client.Waystation;
 import io.waystation.drill.cluster.ClusterPlan;
 import io.waystation.drill.cluster.LocalCluster;
+import io.waystation.drill.cluster.NodeStarter;
 import io.waystation.drill.cluster.SiteLayout;
 import io.waystation.system.drill.MasterRoutes;
 import io.waystation.system.drill.TestCluster;
 import io.waystation.system.server.CommandLine;
 import io.waystation.system.server.CommandLine.Outcome;
+import io.waystation.system.server.SharedDisk;
+import io.waystation.system.warm.WarmNode;
+import io.waystation.system.wire.RawConnection;
 import io.waystation.wire.Credentials;
+import io.waystation.wire.RequestCode;
+import io.waystation.wire.ResponseCode;
 
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
@@ -66,6 +72,7 @@ final class Deployment implements AutoCloseable {
                     "36500");
 
     private final Path directory;
+    private final List<WarmNode> warmNodes = new ArrayList<>();
     private Release release;
     private LocalCluster cluster;
 
@@ -76,7 +83,12 @@ final class Deployment implements AutoCloseable {
     Deployment(Release release, ClusterPlan plan, Path directory) {
         this.directory = directory;
         this.release = release;
-        cluster = LocalCluster.create(directory, plan, release.program(), line -> {});
+        cluster =
+                LocalCluster.create(
+                        directory,
+                        SharedDisk.adapt(plan, directory),
+                        release.program(),
+                        line -> {});
     }
 
     /**
@@ -146,14 +158,20 @@ final class Deployment implements AutoCloseable {
         cluster.awaitInSync(TIMEOUT);
     }
 
-    /** Shifts the clocks of all nodes from their next start on. */
-    void shiftClocks(Duration offset) throws IOException {
-        String file = "etc/jvm.options";
-        List<String> flags = new ArrayList<>(Files.readAllLines(release.tree().resolve(file)));
-        flags.add("-Dwaystation.clock.offsetMs=" + offset.toMillis());
-        for (String node : nodes()) {
-            Files.write(cluster.home(node).resolve(file), flags);
-        }
+    /**
+     * Starts the stopped nodes in this JVM, with the current build and with clocks that are ahead
+     * of the machine's. They cannot be killed or reinstalled.
+     */
+    void startWithClockOffset(Duration offset) {
+        release = Release.CURRENT;
+        cluster.close();
+        NodeStarter starter =
+                (_, home, output) -> {
+                    warmNodes.add(new WarmNode(home, output, Map.of(), offset));
+                    return warmNodes.getLast();
+                };
+        cluster = LocalCluster.open(directory, starter, line -> {});
+        start();
     }
 
     /** Restarts one node with the given release, and waits until all replicas are in sync. */
@@ -162,6 +180,14 @@ final class Deployment implements AutoCloseable {
         reopen();
         cluster.restart(node, TIMEOUT);
         cluster.awaitInSync(TIMEOUT);
+    }
+
+    /** Stops all nodes, and starts them together with the given release. */
+    void installEverywhereAtOnce(Release next) {
+        cluster.stop();
+        release = next;
+        reopen();
+        start();
     }
 
     /**
@@ -312,11 +338,6 @@ final class Deployment implements AutoCloseable {
      * an operator would.
      */
     void enforceTls(ConsoleApi api) throws IOException, InterruptedException {
-        // TLS requires feature level 2, which a new cluster reaches shortly after its start.
-        eventually()
-                .until(
-                        () -> api.get("/cluster").findValues("featureLevel"),
-                        levels -> levels.stream().allMatch(level -> level.asInt() >= 2));
         for (String mode : List.of("permissive", "enforcing")) {
             JsonNode status = api.put("/tls/mode", Map.of("mode", mode));
             assertTrue(status.isObject(), status::toString);
@@ -327,6 +348,24 @@ final class Deployment implements AutoCloseable {
         }
         Files.writeString(directory.resolve(Fixture.AUTHORITY), query("tls", "ca"));
         cluster.awaitInSync(TIMEOUT);
+    }
+
+    /** Makes the master of {@link #GROUP} delete now what its limits no longer keep. */
+    void applyRetention() {
+        awaitWritable();
+        try (Waystation client = connect();
+                RawConnection master =
+                        RawConnection.open(
+                                client.admin()
+                                        .cluster()
+                                        .brokers()
+                                        .get(GROUP)
+                                        .addresses()
+                                        .get(0L))) {
+            assertEquals(
+                    ResponseCode.SUCCESS,
+                    master.call(RequestCode.DELETE_EXPIRED_COMMITLOG, Map.of(), "").code());
+        }
     }
 
     boolean enforcesTls() {
@@ -381,7 +420,10 @@ final class Deployment implements AutoCloseable {
 
     @Override
     public void close() {
-        cluster.killAll();
+        if (warmNodes.isEmpty()) {
+            cluster.killAll();
+        }
+        warmNodes.forEach(WarmNode::stopNow);
         cluster.close();
     }
 }

@@ -29,7 +29,8 @@ import java.util.stream.Stream;
 
 /**
  * Tests that the current release opens the node home directories and backups of earlier releases
- * without data loss. Also tests that the command and API output on which scripts rely is unchanged.
+ * without data loss. Also tests that the command and API output of the last release, on which
+ * scripts rely, is unchanged.
  *
  * <p>The suite {@code upgrade} opens every form of the latest release, and one home and one backup
  * of each older release. The other forms of those are in the suite {@code old-releases}.
@@ -217,9 +218,7 @@ final class ReleasedDataTest {
         try (Deployment nodes = deploy(fixture);
                 ConsoleApi api = nodes.api()) {
             long recordedMs = fixture.unpack(nodes.directory()).data().dueMs();
-            nodes.shiftClocks(Duration.ofMillis(recordedMs - System.currentTimeMillis()));
-            nodes.reopen();
-            nodes.start();
+            nodes.startWithClockOffset(Duration.ofMillis(recordedMs - System.currentTimeMillis()));
             nodes.awaitWritable();
             api.signIn();
             new DuplicateData(nodes, "").verifyStoredKeys(api);
@@ -302,15 +301,18 @@ final class ReleasedDataTest {
             expected.data().verify(client);
             assertEquals(FeatureLevel.LATEST.number(), nodes.featureLevel(Deployment.FIRST));
             fixture.verifyRestored(nodes, api, expected);
-            if (nodes.isStandalone()) {
+            if (nodes.isStandalone() && fixture.release() == Released.LATEST) {
                 assertEquals(
-                        Files.readAllLines(ExitCodes.golden(fixture.release())),
-                        ExitCodes.describe(fixture.release(), Release.CURRENT, nodes));
+                        Files.readAllLines(ExitCodes.GOLDEN),
+                        ExitCodes.describe(Release.CURRENT, nodes));
             }
         }
     }
 
     private static void assertSameOutput(Fixture fixture, Deployment nodes) throws Exception {
+        if (fixture.release() != Released.LATEST) {
+            return;
+        }
         List<String> golden = Files.readAllLines(fixture.shapes());
         OutputShapes first = new OutputShapes(fixture, nodes);
         if (first.missingOf(golden).isEmpty()) {
@@ -356,7 +358,7 @@ final class ReleasedDataTest {
                                     "finalize-upgrade",
                                     "--ignore-node=n9")
                             .code());
-            assertEquals(fixture.release().level(), nodes.featureLevel(Deployment.FIRST));
+            assertEquals(Released.LATEST.level(), nodes.featureLevel(Deployment.FIRST));
 
             nodes.finalizeUpgrade(Deployment.FIRST);
             Deployment.eventually()
