@@ -279,7 +279,7 @@ final class SecretsAtRestTest {
             assertEquals(List.of(), alarms(node));
 
             cluster.send("rotate");
-            replaceNodeKey(cluster, Credentials.read(etc(node, "client-keys")).secretKey());
+            replaceNodeKey(cluster);
             String replacement = Credentials.read(etc(node, "client-keys")).secretKey();
             node.stop();
             assertEquals(List.of(), DataSearch.filesWith(node.data(), List.of(replacement)));
@@ -287,10 +287,11 @@ final class SecretsAtRestTest {
     }
 
     /** Follows the manual's steps for the nodes' own key, whose plaintext may have remained. */
-    private static void replaceNodeKey(EmbeddedCluster cluster, String earlier) throws Exception {
+    private static void replaceNodeKey(EmbeddedCluster cluster) throws Exception {
         EmbeddedNode node = cluster.nodes.getFirst();
         ClientAccess access = node.service(ClientAccess.class).orElseThrow();
         cluster.admin().post("/access-control", Map.of("on", true));
+        String earlier = Credentials.read(etc(node, "client-keys")).secretKey();
         try (ApiPort port = new ApiPort(node)) {
             port.signInAsAdministrator();
             String unused = node.execute("client-user", "rotate-key", "(node)");
