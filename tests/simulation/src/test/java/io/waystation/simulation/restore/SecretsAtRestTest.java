@@ -249,6 +249,7 @@ final class SecretsAtRestTest {
                                     .documents()
                                     .values());
             stored.put("client-user.shop", USER_KEY + "  *=PUB ");
+            stored.put("client-user.(node)", "old-key-of-the-nodes administrator  ");
             Files.delete(node.data().resolve("metadata"));
             Files.delete(node.data().resolve("metadata.spare"));
             try (H2Database rows = NodeMetadata.openDatabase(node.data().resolve("management"))) {
