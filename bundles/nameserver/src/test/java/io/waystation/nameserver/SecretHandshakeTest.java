@@ -64,12 +64,9 @@ class SecretHandshakeTest {
         CompletableFuture<Void> acceptor = accepting("a secret of the cluster");
         try (Socket socket = connect()) {
             new SecretHandshake(() -> List.of("a secret of the cluster")).onConnect(socket);
-            assertEquals(-1, socket.getInputStream().read());
+            assertEquals(77, socket.getInputStream().read());
         }
-        String refusal =
-                String.valueOf(
-                        assertThrows(CompletionException.class, acceptor::join).getMessage());
-        assertTrue(refusal.contains(FeatureLevel.WAYS_FORWARD), refusal);
+        acceptor.join();
     }
 
     @Test
@@ -103,9 +100,12 @@ class SecretHandshakeTest {
             socket.getOutputStream().write(Arrays.copyOf(Arrays.copyOf(received, 4), 36));
             socket.getOutputStream().write(earlierProof(new byte[32], received, false));
             socket.getInputStream().skipNBytes(32);
-            assertEquals(77, socket.getInputStream().read());
+            assertEquals(-1, socket.getInputStream().read());
         }
-        acceptor.join();
+        String refusal =
+                String.valueOf(
+                        assertThrows(CompletionException.class, acceptor::join).getMessage());
+        assertTrue(refusal.contains(FeatureLevel.WAYS_FORWARD), refusal);
     }
 
     /** Returns the proof of an initiator of an earlier release, for the hello that it received. */

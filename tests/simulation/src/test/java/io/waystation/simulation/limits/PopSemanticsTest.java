@@ -18,7 +18,6 @@ import static org.junit.jupiter.api.Assertions.assertTimeout;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.netty.buffer.Unpooled;
-import io.waystation.spi.cluster.ClusterFeatures;
 import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.RequestCode;
 import io.waystation.wire.ResponseCode;
@@ -214,12 +213,6 @@ final class PopSemanticsTest {
         long startNs = System.nanoTime();
         assertTimeout(limit, work);
         System.out.printf("%s took %d ms%n", subject, (System.nanoTime() - startNs) / 1_000_000);
-    }
-
-    private void restart(ClusterFeatures features) {
-        broker.features = features;
-        broker.reopen();
-        broker.attach();
     }
 
     private void sendNonMatching() {

@@ -61,7 +61,6 @@ public final class PopReader {
             Overlay overlay,
             BatchPipeline pipeline,
             Context context,
-            PopHolders holders,
             Runnable writeAcknowledgements) {
         this.state = state;
         this.store = store;

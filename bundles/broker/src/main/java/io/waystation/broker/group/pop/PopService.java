@@ -82,9 +82,7 @@ public final class PopService implements PopCommands, GroupFeature {
         holders = new PopHolders(clock);
         acknowledgements =
                 new PopAcknowledgements(overlay, pipeline, executor, dispatcher, holders);
-        reader =
-                new PopReader(
-                        state, store, overlay, pipeline, context, holders, acknowledgements::write);
+        reader = new PopReader(state, store, overlay, pipeline, context, acknowledgements::write);
         this.state.listen(reader::changed);
         writer = new PopWriter(state, overlay, pipeline, sends, clock, holders);
     }

@@ -67,7 +67,7 @@ public final class SiteGate {
         this.executor = executor;
         this.writers = writers;
         this.held = new HeldRecords(frames, state, fence, clock);
-        this.sync = new SyncWriter(this, environment, executor, writers);
+        this.sync = new SyncWriter(this, executor, writers);
         this.authority = new SiteCommands(this, environment, executor, writers);
     }
 

@@ -5,7 +5,6 @@ import io.waystation.internal.site.SiteRole;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
 import io.waystation.spi.cluster.FeatureLevel;
-import io.waystation.spi.env.NodeEnvironment;
 import io.waystation.spi.env.SerialExecutor;
 
 import java.util.List;
@@ -30,22 +29,19 @@ final class SyncWriter {
     private final SiteGate gate;
     private final SiteState state;
     private final HeldRecords held;
-    private final NodeEnvironment environment;
+
     private final SerialExecutor executor;
     private final LocalWriters writers;
     private boolean hasUnrecordedConfirmation;
     private long recordedBytes;
     private boolean isScheduled;
 
-    SyncWriter(
-            SiteGate gate,
-            NodeEnvironment environment,
-            SerialExecutor executor,
-            LocalWriters writers) {
+    SyncWriter(SiteGate gate, SerialExecutor executor, LocalWriters writers) {
+
         this.gate = gate;
         this.state = gate.state();
         this.held = gate.held();
-        this.environment = environment;
+
         this.executor = executor;
         this.writers = writers;
     }

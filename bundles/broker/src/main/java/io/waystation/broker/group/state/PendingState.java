@@ -126,11 +126,6 @@ public final class PendingState {
         return body == null || body.length == 0 ? null : new PendingMessage(ByteBuffer.wrap(body));
     }
 
-    /** Returns the total size of the pending messages that were copied out of the trimmed log. */
-    public long copiedBytes() {
-        return copiedBytes;
-    }
-
     /** Returns how far the log can be trimmed towards a position without a pending message. */
     public long trimLimit(long position) {
         long[] limit = {position};

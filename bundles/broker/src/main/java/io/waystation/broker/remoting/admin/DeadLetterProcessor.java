@@ -265,7 +265,7 @@ public final class DeadLetterProcessor {
             String target = Names.retryTopic(group);
             if (route == RedeliveryRoute.POP) {
                 target = Names.popRetryTopicV2(group, origin);
-                // RocketMQ clients expect this property on a POP retry.
+
                 properties.put(
                         PropertyName.FIRST_POP_TIME, Long.toString(context.clock().wallMs()));
             }
