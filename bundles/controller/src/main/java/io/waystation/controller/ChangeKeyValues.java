@@ -1,6 +1,6 @@
 package io.waystation.controller;
 
-import io.waystation.controller.compat.SharedLimits;
+import io.waystation.controller.conversion.SharedLimits;
 
 import org.jspecify.annotations.Nullable;
 

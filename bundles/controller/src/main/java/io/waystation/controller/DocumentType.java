@@ -1,6 +1,6 @@
 package io.waystation.controller;
 
-import io.waystation.controller.compat.DocumentParts;
+import io.waystation.controller.conversion.DocumentParts;
 
 import java.util.List;
 

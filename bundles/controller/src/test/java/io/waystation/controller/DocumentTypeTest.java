@@ -3,7 +3,7 @@ package io.waystation.controller;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.waystation.controller.compat.DocumentParts;
+import io.waystation.controller.conversion.DocumentParts;
 import io.waystation.internal.secret.SecretsKey;
 
 import org.junit.jupiter.api.Test;

@@ -3,7 +3,7 @@ package io.waystation.controller;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
-import io.waystation.controller.compat.SharedLimits;
+import io.waystation.controller.conversion.SharedLimits;
 
 import org.junit.jupiter.api.Test;
 

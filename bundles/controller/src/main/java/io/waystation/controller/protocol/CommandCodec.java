@@ -16,7 +16,7 @@ import io.waystation.controller.GroupCommand.Reaffirm;
 import io.waystation.controller.GroupCommand.Register;
 import io.waystation.controller.RecordElection;
 import io.waystation.controller.ReplaceConfiguration;
-import io.waystation.controller.compat.SharedLimits;
+import io.waystation.controller.conversion.SharedLimits;
 import io.waystation.internal.cluster.FormatVersion;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;

@@ -16,7 +16,7 @@ import io.waystation.controller.ReplaceConfiguration;
 import io.waystation.controller.VoterSet;
 import io.waystation.controller.admin.LastReplicaReport;
 import io.waystation.controller.admin.ReplicaView;
-import io.waystation.controller.compat.SharedLimits;
+import io.waystation.controller.conversion.SharedLimits;
 import io.waystation.controller.protocol.Message.CommandRequest;
 import io.waystation.controller.protocol.Message.DesiredStateRequest;
 import io.waystation.controller.protocol.Message.DesiredStateResponse;

@@ -1,7 +1,7 @@
 package io.waystation.management.core.state;
 
 import io.waystation.controller.KeyValues;
-import io.waystation.controller.compat.DocumentParts;
+import io.waystation.controller.conversion.DocumentParts;
 import io.waystation.internal.secret.SecretsKey;
 
 import java.util.Map;

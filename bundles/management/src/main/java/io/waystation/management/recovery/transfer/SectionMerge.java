@@ -2,7 +2,7 @@ package io.waystation.management.recovery.transfer;
 
 import io.waystation.controller.DocumentType;
 import io.waystation.controller.KeyValues;
-import io.waystation.controller.compat.DocumentParts;
+import io.waystation.controller.conversion.DocumentParts;
 import io.waystation.internal.site.SharedSettings.Section;
 import io.waystation.management.core.merge.MergeRules;
 import io.waystation.management.core.merge.VersionedItems;

@@ -5,7 +5,7 @@ import io.waystation.controller.ControllerState;
 import io.waystation.controller.DocumentType;
 import io.waystation.controller.KeyValues;
 import io.waystation.controller.admin.ControllerView;
-import io.waystation.controller.compat.DocumentParts;
+import io.waystation.controller.conversion.DocumentParts;
 import io.waystation.internal.alarm.NodeAlarmSource;
 import io.waystation.internal.file.DurableFiles;
 import io.waystation.internal.store.BackupSettings;

@@ -2,7 +2,7 @@ package io.waystation.management.recovery.transfer;
 
 import io.waystation.controller.Configuration;
 import io.waystation.controller.KeyValues;
-import io.waystation.controller.compat.DocumentParts;
+import io.waystation.controller.conversion.DocumentParts;
 import io.waystation.management.core.auth.AccountMergeRules;
 import io.waystation.management.core.auth.Accounts;
 import io.waystation.management.core.merge.Bundles;

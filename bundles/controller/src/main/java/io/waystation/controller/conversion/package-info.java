@@ -5,6 +5,6 @@
 @org.osgi.annotation.bundle.Export
 @org.osgi.annotation.versioning.Version("0.1.0")
 @NullMarked
-package io.waystation.controller.compat;
+package io.waystation.controller.conversion;
 
 import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,4 @@
-package io.waystation.controller.compat;
+package io.waystation.controller.conversion;
 
 import io.waystation.internal.secret.SecretsKey;
 
