@@ -44,16 +44,15 @@ final class ManualTest {
         }
     }
 
-    /** The generated pages quote the product's help, which upgraded clusters show too. */
     @Test
-    void onlyTheUpgradePagesHaveConditionsOfEarlierReleases() {
+    void onlyTheUpgradePageAndTheChangelogMentionEarlierReleases() {
         Pattern condition =
-                Pattern.compile("(?i)feature level \\d|(earlier|older|first|second|third) release");
+                Pattern.compile(
+                        "(?i)feature level \\d|(earlier|older|first|second|third) release"
+                                + "|(?<![\\w.-])(1\\.[01]\\.0|0\\.x)\\b");
         assertEquals(
-                List.of("/docs/tasks/upgrading-from-0.md", "/docs/reference/release-notes.md"),
+                List.of("/docs/tasks/upgrading.md", "/CHANGELOG.md", "/SECURITY.md"),
                 Manual.contents().stream()
-                        .filter(path ->
-                                !path.matches("/docs/(architecture|reference/(cli|settings)).md"))
                         .filter(path -> condition.matcher(Manual.page(path).text()).find())
                         .toList());
     }
@@ -63,12 +62,6 @@ final class ManualTest {
         assertEquals(Optional.of("tasks/settings.md"), Manual.relocate("/docs/settings.md"));
         assertEquals(Optional.of("reference/limits.md"), Manual.relocate("/docs/limits.md"));
         assertEquals(Optional.of("concepts/overview.md"), Manual.relocate("/docs/zh/overview.md"));
-        assertEquals(
-                Optional.of("secrets.md#rotate-secrets"),
-                Manual.relocate("/docs/tasks/rotation.md"));
-        assertEquals(
-                Optional.of("tasks/secrets.md#rotate-secrets"),
-                Manual.relocate("/docs/rotation.md"));
         for (String path : List.of("", "/", "/docs/missing.md", "/docs/../docs/tls.md")) {
             assertEquals(Optional.empty(), Manual.relocate(path));
         }

@@ -8,6 +8,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.waystation.internal.access.ClientAccess;
 import io.waystation.internal.transport.NodeTransport;
+import io.waystation.management.core.metadata.NodeMetadata;
+import io.waystation.management.core.state.DamageAlarms;
+import io.waystation.management.core.state.H2Database;
+import io.waystation.management.core.state.ImageFile;
 import io.waystation.management.monitoring.alert.NodeAlarms;
 import io.waystation.simulation.embedded.ApiPort;
 import io.waystation.simulation.embedded.DataSearch;
@@ -31,6 +35,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 
 /** Tests that no secret reaches a data directory, and each way of getting a lost key back. */
 @Tag("full")
@@ -230,53 +235,51 @@ final class SecretsAtRestTest {
         assertTrue(check.contains("were discarded: " + features), check);
     }
 
-    @ParameterizedTest
-    @EnumSource(names = {"STANDALONE", "JOINED"})
-    void finalizationEncryptsExistingSecrets(Shape shape) throws Exception {
-        try (EmbeddedCluster cluster = new EmbeddedCluster(directory, shape, 1, Map.of())) {
+    @Test
+    void theStartEncryptsThePlaintextSecretsOfAnOldHome() throws Exception {
+        try (EmbeddedCluster cluster =
+                new EmbeddedCluster(directory, Shape.STANDALONE, 1, Map.of())) {
             EmbeddedNode node = cluster.nodes.getFirst();
             node.stop();
-            Path features = node.data().resolve("cluster.properties");
-            Files.writeString(
-                    features,
-                    Files.readString(features).replaceAll("featureLevel=\\d+", "featureLevel=2"));
-            Files.deleteIfExists(keyFile(node));
-            cluster.start(0);
-            cluster.send("before");
-            storeSecrets(cluster);
-            awaitUser(cluster);
-            node.stop();
-            assertFalse(Files.exists(keyFile(node)));
-            String nodeKey = Credentials.read(node.data().resolve("client-keys")).secretKey();
-            assertTrue(
-                    DataSearch.filesWith(node.data(), SECRETS)
-                            .containsAll(
-                                    List.of(
-                                            "client-access",
-                                            "management/key-values",
-                                            "management/management.mv.db")));
+            Map<String, String> stored =
+                    new TreeMap<>(
+                            new ImageFile(node.data(), true, new DamageAlarms())
+                                    .read()
+                                    .orElseThrow()
+                                    .documents()
+                                    .values());
+            stored.put("client-user.shop", USER_KEY + "  *=PUB ");
+            Files.delete(node.data().resolve("metadata"));
+            Files.delete(node.data().resolve("metadata.spare"));
+            try (H2Database rows = NodeMetadata.openDatabase(node.data().resolve("management"))) {
+                assertTrue(rows.update("insert into key_value_revision values (1)"));
+                for (Map.Entry<String, String> entry : stored.entrySet()) {
+                    assertTrue(
+                            rows.update(
+                                    "insert into key_value values (?, ?)",
+                                    entry.getKey(),
+                                    entry.getValue()));
+                }
+            }
+            assertEquals(
+                    List.of("management/management.mv.db"),
+                    DataSearch.filesWith(node.data(), SECRETS));
 
             cluster.start(0);
             cluster.send("again");
-            cluster.admin().post("/cluster/finalize-upgrade", Map.of());
             cluster.await(
                     "the migration",
                     () ->
                             cluster.admin().get("/secrets").path("plaintextEntries").asInt() == 0
                                     && Files.notExists(node.data().resolve("client-keys")));
             node.stop();
-            // The manual names the controller's log as the place where earlier values stay.
-            assertEquals(
-                    List.of(),
-                    DataSearch.filesWith(node.data(), SECRETS).stream()
-                            .filter(file -> !file.startsWith("controller/"))
-                            .toList());
+            assertEquals(List.of(), DataSearch.filesWith(node.data(), SECRETS));
             cluster.start(0);
             awaitUser(cluster);
             assertEquals(List.of(), alarms(node));
 
             cluster.send("rotate");
-            replaceNodeKey(cluster, nodeKey);
+            replaceNodeKey(cluster);
             String replacement = Credentials.read(etc(node, "client-keys")).secretKey();
             node.stop();
             assertEquals(List.of(), DataSearch.filesWith(node.data(), List.of(replacement)));
@@ -284,10 +287,11 @@ final class SecretsAtRestTest {
     }
 
     /** Follows the manual's steps for the nodes' own key, whose plaintext may have remained. */
-    private static void replaceNodeKey(EmbeddedCluster cluster, String earlier) throws Exception {
+    private static void replaceNodeKey(EmbeddedCluster cluster) throws Exception {
         EmbeddedNode node = cluster.nodes.getFirst();
         ClientAccess access = node.service(ClientAccess.class).orElseThrow();
         cluster.admin().post("/access-control", Map.of("on", true));
+        String earlier = Credentials.read(etc(node, "client-keys")).secretKey();
         try (ApiPort port = new ApiPort(node)) {
             port.signInAsAdministrator();
             String unused = node.execute("client-user", "rotate-key", "(node)");

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import io.waystation.client.Waystation;
 import io.waystation.system.drill.TestCluster;
@@ -62,7 +63,7 @@ record Fixture(Released release, String name) {
      */
     private static final Pattern STORED =
             Pattern.compile(
-                    "expected.json|ca.pem|backup/.*|cluster-backups/.*|[nab][0-9]/plugins/.*"
+                    "expected.json|added.json|ca.pem|backup/.*|cluster-backups/.*|[nab][0-9]/plugins/.*"
                         + "|[nab][0-9]/etc/(?!waystation.properties$|jvm.options|logback.xml).*"
                         + "|[nab][0-9]/data/(?!container/|emergency-reserve|node.state|.*/spare-).*");
 
@@ -118,10 +119,14 @@ record Fixture(Released release, String name) {
     }
 
     void pack(Deployment nodes, Expected expected) throws IOException {
+        pack(nodes, expected, archive());
+    }
+
+    static void pack(Deployment nodes, Expected expected, Path archive) throws IOException {
         Path directory = nodes.directory();
         TestCluster.JSON.writeValue(directory.resolve(EXPECTED).toFile(), expected);
         try (Stream<Path> files = Files.walk(directory);
-                ZipOutputStream zip = new ZipOutputStream(Files.newOutputStream(archive()))) {
+                ZipOutputStream zip = new ZipOutputStream(Files.newOutputStream(archive))) {
             for (Path file : files.filter(Files::isRegularFile).sorted().toList()) {
                 String entry = directory.relativize(file).toString();
                 if (STORED.matcher(entry).matches()
@@ -134,7 +139,11 @@ record Fixture(Released release, String name) {
     }
 
     Expected unpack(Path directory) throws IOException {
-        try (ZipInputStream zip = new ZipInputStream(Files.newInputStream(archive()))) {
+        return unpack(archive(), directory);
+    }
+
+    private static Expected unpack(Path archive, Path directory) throws IOException {
+        try (ZipInputStream zip = new ZipInputStream(Files.newInputStream(archive))) {
             for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
                 Path file = directory.resolve(entry.getName());
                 Files.createDirectories(file.getParent());
@@ -157,7 +166,12 @@ record Fixture(Released release, String name) {
      * fixture's content.
      */
     void openAndVerify(Deployment nodes) throws Exception {
-        Expected expected = unpack(nodes.directory());
+        openAndVerify(nodes, archive());
+    }
+
+    /** Does the same with another archive that has this fixture's content. */
+    void openAndVerify(Deployment nodes, Path archive) throws Exception {
+        Expected expected = unpack(archive, nodes.directory());
         assumeValid(nodes.directory().resolve(AUTHORITY));
         startAndVerify(nodes, expected);
     }
@@ -202,6 +216,10 @@ record Fixture(Released release, String name) {
             nodes.cluster().awaitInSync(Deployment.TIMEOUT);
             expected.responses()
                     .forEach((path, recorded) -> {
+                        if (path.equals("/cluster")) {
+                            // The first start raises an older home to the last release's level.
+                            ((ObjectNode) recorded).put("featureLevel", Released.LATEST.level());
+                        }
                         // New records push the recorded ones off the audit log's first
                         // page.
                         JsonNode actual =

@@ -31,10 +31,8 @@ record JmsData(Deployment nodes, Release provider, String name) {
 
     void write(ConsoleApi api) throws Exception {
         nodes.awaitWritable();
-        if (api.get("/cluster").path("featureLevel").asInt() >= 3) {
-            // Only an installation that was upgraded to this level lets operators link by default.
-            api.post("/settings", Map.of("JMS_LINK_ROLE", "operator"));
-        }
+        // Only an installation that was upgraded to this level lets operators link by default.
+        api.post("/settings", Map.of("JMS_LINK_ROLE", "operator"));
         nodes.run(
                 "jms",
                 "put",

@@ -43,12 +43,28 @@ final class ReleaseRecorder {
     @Test
     void baselines() throws Exception {
         Path directory = Files.createDirectories(RELEASE.recorded());
-        for (String module : JavaApi.modules(RELEASE)) {
+        for (String module : JavaApi.MODULES) {
             Files.write(
                     directory.resolve("api-" + module + ".txt"),
                     JavaApi.describe(RELEASE.installed(), module));
         }
         Files.write(directory.resolve("cli.txt"), CommandSyntax.describe(RELEASE.installed()));
+    }
+
+    @Test
+    void manual() throws Exception {
+        Path docs = Release.manual(RELEASE.commit());
+        Files.write(ManualExamples.COMMANDS, ManualExamples.commands(docs, RELEASE.installed()));
+        Files.write(ManualExamples.SETTINGS, ManualExamples.settings(docs, RELEASE.installed()));
+    }
+
+    @Test
+    void unfinalized(@TempDir Path directory) throws Exception {
+        for (UnfinalizedHome home : UnfinalizedHome.ALL) {
+            if (home.ranBy() == RELEASE) {
+                home.record(Files.createTempDirectory(directory, "home"));
+            }
+        }
     }
 
     @Test
@@ -118,9 +134,7 @@ final class ReleaseRecorder {
             packAndVerify(fixture, nodes, expected);
             Files.write(fixture.shapes(), new OutputShapes(fixture, nodes).lines());
             if (nodes.isStandalone()) {
-                Files.write(
-                        ExitCodes.golden(RELEASE),
-                        ExitCodes.describe(RELEASE, RELEASE.installed(), nodes));
+                Files.write(ExitCodes.GOLDEN, ExitCodes.describe(RELEASE.installed(), nodes));
             }
         }
     }

@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.stream.Stream;
 
-/** The earlier releases with which the current build must stay compatible. */
+/** The releases whose homes and backups the current build must open. */
 enum Released {
     FIRST("fe3234f", 1),
     SECOND("fe6c2e70", 2),
@@ -15,7 +15,7 @@ enum Released {
     FIFTH("e2d22c647", 5),
     SIXTH("a51662087", 6);
 
-    /** The release from which upgrades are tested by default. */
+    /** The only release that has baselines, and from which a cluster rolls. */
     static final Released LATEST = SIXTH;
 
     /** The name of {@link #older} as a source of test arguments. */
@@ -74,7 +74,7 @@ enum Released {
         return level >= 6;
     }
 
-    /** Returns the directory of the fixtures and baselines that the release wrote. */
+    /** Returns the directory of the files that the release wrote. */
     Path recorded() {
         return Locations.root().resolve("tests/system/releases/" + commit);
     }

@@ -14,12 +14,11 @@ public record NodePort(String node, String protocol, State state, String address
         LISTENING,
         STARTING,
         DISABLED,
-        NOT_FINALIZED,
         ISOLATED,
         FAILED,
         /** The node runs no protocol plugin, or lacks the name server role. */
         NONE,
-        /** The node did not respond, or runs an earlier release. */
+        /** The node did not respond. */
         UNKNOWN
     }
 

@@ -140,7 +140,7 @@ record PairingObserver(LocalSite local) {
     private Step creation(SiteExchange.View view, String group) {
         SiteReport other = view.other().orElse(null);
         if (other == null) {
-            // A site of an earlier release sends no report, but the link still sees its groups.
+            // The link can see the groups of a site whose management does not respond.
             boolean isLinked =
                     local.links().stream()
                             .anyMatch(
@@ -164,9 +164,9 @@ record PairingObserver(LocalSite local) {
     }
 
     private Step mirroring(String group) {
-        return local.link().map(DisasterRecovery::lastReports).orElse(List.of()).stream()
-                .filter(link -> link.state().group().value().equals(group))
-                .map(link -> new Step(Kind.MIRROR, group, status(link.state()), detail(link)))
+        return local.link().map(DisasterRecovery::lastStatus).orElse(List.of()).stream()
+                .filter(link -> link.group().value().equals(group))
+                .map(link -> new Step(Kind.MIRROR, group, status(link), detail(link)))
                 .findFirst()
                 .orElse(
                         new Step(
@@ -184,8 +184,7 @@ record PairingObserver(LocalSite local) {
         };
     }
 
-    private static Text detail(DisasterRecovery.LinkReport report) {
-        DisasterRecovery.LinkState link = report.state();
+    private static Text detail(DisasterRecovery.LinkState link) {
         SeedingProgress seeding = link.seeding();
         Text state =
                 link.state().equals("seeding") && seeding.totalBytes() > 0
@@ -197,7 +196,7 @@ record PairingObserver(LocalSite local) {
                         : link.state().equals("mirroring")
                                 ? Text.of("PAIRING_MIRRORING", "mirroring")
                                 : Text.plain(link.state());
-        return link.detail().isEmpty() ? state : Text.concat(state, ": ", report.detail());
+        return link.detail().isEmpty() ? state : Text.concat(state, ": ", link.detail());
     }
 
     private Optional<Step> witness(SiteExchange.View view) {
