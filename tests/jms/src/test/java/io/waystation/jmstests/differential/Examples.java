@@ -9,6 +9,7 @@ import io.waystation.jmstests.differential.Step.Mode;
 import java.util.Collections;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /** The programs that show the {@link KnownDifferences}. */
 final class Examples {
@@ -62,7 +63,7 @@ final class Examples {
         program.receive(program.subscribe(MAIN, queue), Event.ROLLED_BACK, Event.ROLLED_BACK);
     }
 
-    static void repeatedClose(Program program) {
+    static void repeatedEnd(Program program, Event event, Function<String, Step> end) {
         String queue = program.newQueue();
         program.send(queue);
         program.send(queue);
@@ -70,11 +71,10 @@ final class Examples {
             String client = program.connect(Brokers.ALICE, Mode.INDIVIDUAL);
             Step receive =
                     new Step.Receive(
-                            program.subscribe(client, queue),
-                            Collections.nCopies(i, Event.HELD_AT_DISCONNECT));
+                            program.subscribe(client, queue), Collections.nCopies(i, event));
             program.add(receive);
             program.add(receive);
-            program.add(new Step.Disconnect(client));
+            program.add(end.apply(client));
         }
     }
 

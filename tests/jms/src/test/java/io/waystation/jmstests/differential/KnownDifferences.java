@@ -97,7 +97,24 @@ final class KnownDifferences {
                                     "After the first close, at most the oldest message is counted."
                                         + " The others may just have been prefetched, which must"
                                         + " not use up their deliveries.")
-                            .anywhere(KnownDifferences::isUncountedClose, Examples::repeatedClose),
+                            .anywhere(
+                                    each -> isUncounted(each, Event.HELD_AT_DISCONNECT),
+                                    program ->
+                                            Examples.repeatedEnd(
+                                                    program,
+                                                    Event.HELD_AT_DISCONNECT,
+                                                    Step.Disconnect::new)),
+                    row(
+                                    Set.of(OPENWIRE),
+                                    "A connection is lost while it holds redelivered messages",
+                                    "It raises the `JMSXDeliveryCount` of all of them.",
+                                    "It counts only the oldest. The others may just have been"
+                                        + " prefetched, which must not use up their deliveries.")
+                            .anywhere(
+                                    each -> isUncounted(each, Event.HELD_AT_DROP),
+                                    program ->
+                                            Examples.repeatedEnd(
+                                                    program, Event.HELD_AT_DROP, Step.Drop::new)),
                     row(
                                     ANY,
                                     "A subscription begins before the commit of a transaction that"
@@ -335,9 +352,9 @@ final class KnownDifferences {
                 && mismatch.source().startsWith("/queue/DLQ.");
     }
 
-    private static boolean isUncountedClose(Mismatch mismatch) {
+    private static boolean isUncounted(Mismatch mismatch, Event end) {
         return mismatch.field().equals(COUNT)
-                && mismatch.history().contains(Event.HELD_AT_DISCONNECT)
+                && mismatch.history().contains(end)
                 && isRightCount(mismatch)
                 && mismatch.history().stream().filter(event -> !event.isRetry()).count() > 1
                 && Integer.parseInt(mismatch.classic()) > Integer.parseInt(mismatch.ours());
