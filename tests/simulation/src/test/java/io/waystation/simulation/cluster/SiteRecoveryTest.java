@@ -66,7 +66,7 @@ class SiteRecoveryTest {
             sites.b.start();
             sites.await(
                     "the refusal",
-                    () -> sites.a.state().detail().contains(FeatureLevel.WAYS_FORWARD));
+                    () -> sites.a.state().detail().toString().contains(FeatureLevel.WAYS_FORWARD));
             Map<Long, String> expected = sites.a.send("unharmed", 3);
             sites.await("the alarm", () -> sites.a.alarms().contains("DR_LINK"));
 

@@ -9,7 +9,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.waystation.internal.access.ClientAccess;
 import io.waystation.internal.transport.NodeTransport;
 import io.waystation.management.core.metadata.NodeMetadata;
+import io.waystation.management.core.state.DamageAlarms;
 import io.waystation.management.core.state.H2Database;
+import io.waystation.management.core.state.ImageFile;
 import io.waystation.management.monitoring.alert.NodeAlarms;
 import io.waystation.simulation.embedded.ApiPort;
 import io.waystation.simulation.embedded.DataSearch;
@@ -33,6 +35,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 
 /** Tests that no secret reaches a data directory, and each way of getting a lost key back. */
 @Tag("full")
@@ -238,15 +241,26 @@ final class SecretsAtRestTest {
                 new EmbeddedCluster(directory, Shape.STANDALONE, 1, Map.of())) {
             EmbeddedNode node = cluster.nodes.getFirst();
             node.stop();
-            Files.deleteIfExists(node.data().resolve("metadata"));
-            Files.deleteIfExists(node.data().resolve("metadata.spare"));
-            Files.deleteIfExists(keyFile(node));
+            Map<String, String> stored =
+                    new TreeMap<>(
+                            new ImageFile(node.data(), true, new DamageAlarms())
+                                    .read()
+                                    .orElseThrow()
+                                    .documents()
+                                    .values());
+            stored.put("client-user.shop", USER_KEY + "  *=PUB ");
+            stored.put("client-user.(node)", "old-key-of-the-nodes administrator  ");
+            Files.delete(node.data().resolve("metadata"));
+            Files.delete(node.data().resolve("metadata.spare"));
             try (H2Database rows = NodeMetadata.openDatabase(node.data().resolve("management"))) {
                 assertTrue(rows.update("insert into key_value_revision values (1)"));
-                assertTrue(
-                        rows.update(
-                                "insert into key_value values ('client-user.shop', ?)",
-                                USER_KEY + "  *=PUB "));
+                for (Map.Entry<String, String> entry : stored.entrySet()) {
+                    assertTrue(
+                            rows.update(
+                                    "insert into key_value values (?, ?)",
+                                    entry.getKey(),
+                                    entry.getValue()));
+                }
             }
             assertEquals(
                     List.of("management/management.mv.db"),
@@ -266,7 +280,7 @@ final class SecretsAtRestTest {
             assertEquals(List.of(), alarms(node));
 
             cluster.send("rotate");
-            replaceNodeKey(cluster, Credentials.read(etc(node, "client-keys")).secretKey());
+            replaceNodeKey(cluster);
             String replacement = Credentials.read(etc(node, "client-keys")).secretKey();
             node.stop();
             assertEquals(List.of(), DataSearch.filesWith(node.data(), List.of(replacement)));
@@ -274,10 +288,11 @@ final class SecretsAtRestTest {
     }
 
     /** Follows the manual's steps for the nodes' own key, whose plaintext may have remained. */
-    private static void replaceNodeKey(EmbeddedCluster cluster, String earlier) throws Exception {
+    private static void replaceNodeKey(EmbeddedCluster cluster) throws Exception {
         EmbeddedNode node = cluster.nodes.getFirst();
         ClientAccess access = node.service(ClientAccess.class).orElseThrow();
         cluster.admin().post("/access-control", Map.of("on", true));
+        String earlier = Credentials.read(etc(node, "client-keys")).secretKey();
         try (ApiPort port = new ApiPort(node)) {
             port.signInAsAdministrator();
             String unused = node.execute("client-user", "rotate-key", "(node)");
