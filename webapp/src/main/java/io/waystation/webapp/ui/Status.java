@@ -55,7 +55,6 @@ public enum Status {
         return switch (state) {
             case UP -> OK;
             case SILENT -> ERROR;
-            case UNKNOWN -> NEUTRAL;
         };
     }
 

@@ -216,8 +216,7 @@ record ClusterFile(ClusterPlan plan, String secret, List<ClusterNode> nodes, int
         if (plan.isVoteOnly(node.name())) {
             settings.put("node.roles", "nameserver,console");
         }
-        // Set {@code api.port} only on nodes without the console role, because the first release
-        // rejects that setting.
+        // A node with the console serves the API on the console's port.
         if (!settings.getOrDefault("node.roles", "console").contains("console")) {
             settings.putIfAbsent("api.port", Integer.toString(node.apiPort()));
         }

@@ -39,9 +39,7 @@ public record Node(
         /**
          * None of the node's replicas responds, or the node has no replicas and is not connected.
          */
-        SILENT,
-        /** The state is unknown. Only earlier releases report this value. */
-        UNKNOWN
+        SILENT
     }
 
     public Node {

@@ -3,7 +3,6 @@ package io.waystation.simulation.cluster;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.waystation.internal.log.Lineage;
 import io.waystation.internal.site.DisasterRecovery;
 import io.waystation.internal.site.SiteConfiguration;
 import io.waystation.internal.site.SiteRole;
@@ -394,10 +393,6 @@ class SiteRestoreTest {
 
             assertEquals(1, sites.b.retained(sites.b.master()).size());
         }
-    }
-
-    private static Lineage lineage(LinkedSite site) {
-        return site.replica(site.master()).source().lineage();
     }
 
     private TwoSites start(String atA, String atB) throws IOException {

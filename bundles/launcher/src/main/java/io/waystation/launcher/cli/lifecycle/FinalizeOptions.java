@@ -53,7 +53,7 @@ final class FinalizeOptions {
         List<UpgradeChoice> open =
                 status.has("choices")
                         ? status.path("choices").valueStream().map(FinalizeOptions::parse).toList()
-                        : predict(client, status);
+                        : predict(client);
         return open.stream()
                 .filter(choice -> !choice.isAnsweredIn(answers))
                 .map(choice -> choice.request().toString())
@@ -68,7 +68,7 @@ final class FinalizeOptions {
     }
 
     /** Before the rolling restart, the node does not know the choices of the installed release. */
-    private List<UpgradeChoice> predict(ApiClient client, JsonNode status) {
+    private List<UpgradeChoice> predict(ApiClient client) {
         Map<String, String> settings = new HashMap<>();
         client.get("/dr/settings")
                 .path("settings")

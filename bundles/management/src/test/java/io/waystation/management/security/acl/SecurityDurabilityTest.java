@@ -59,7 +59,7 @@ final class SecurityDurabilityTest {
     private Path home = Path.of("");
 
     /** The components of a standalone node, wired together as the management service wires them. */
-    private final class Node implements AutoCloseable {
+    private static final class Node implements AutoCloseable {
         final NodeAccess access;
         final NodeMetadata metadata;
         final KeyValueCache store;

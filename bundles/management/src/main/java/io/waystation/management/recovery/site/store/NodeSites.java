@@ -63,7 +63,6 @@ public final class NodeSites implements SiteConfigurations, NodeAlarmSource {
      */
     static final int UNUSED_SNAPSHOTS_MIN = 20;
 
-    private final ClusterFeatures features;
     private final InstantSource clock;
     private final boolean hasBroker;
     private final SecretCipher cipher;
@@ -111,7 +110,6 @@ public final class NodeSites implements SiteConfigurations, NodeAlarmSource {
             SecretCipher cipher) {
         this.cipher = cipher;
         reader = cipher.reader(this::reopen);
-        this.features = features;
         this.controller = controller;
         this.clock = clock;
         hasBroker = list(settings, "node.roles").contains("broker");
