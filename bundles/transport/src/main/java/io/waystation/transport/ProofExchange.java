@@ -73,7 +73,7 @@ final class ProofExchange {
         cipher = new MessageCipher(sendKey(), receiveKey());
     }
 
-    /** Returns the cipher of confidential channels; null with TLS . */
+    /** Returns the cipher of confidential channels; null with TLS. */
     @Nullable MessageCipher cipher() {
         return cipher;
     }

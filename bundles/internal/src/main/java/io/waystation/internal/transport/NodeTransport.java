@@ -45,7 +45,7 @@ public interface NodeTransport {
 
     /**
      * Like {@link #open}, for a channel that carries secrets. Even without TLS, its messages are
-     * encrypted .
+     * encrypted.
      */
     NodeChannel openConfidential(String name, ChannelListener listener);
 

@@ -29,7 +29,7 @@ public final class RedeliveryLog {
         this.dispatcher = dispatcher;
     }
 
-    /** Replaces a consumer group's mark in a queue. Does nothing on a slave . */
+    /** Replaces a consumer group's mark in a queue. Does nothing on a slave. */
     public void record(String group, long queue, RedeliveryMark mark) {
         QueueKey key = new QueueKey(group, queue);
         if (unwritten.put(key, mark) == null) {
