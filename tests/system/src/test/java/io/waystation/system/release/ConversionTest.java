@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.waystation.client.Waystation;
 import io.waystation.drill.cluster.ClusterException;
+import io.waystation.drill.cluster.ClusterPlan;
+import io.waystation.drill.cluster.SiteLayout;
 import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.system.server.ServerKind;
 
@@ -17,6 +19,7 @@ import org.junit.jupiter.params.provider.FieldSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
@@ -25,6 +28,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** Tests the first start of homes below the last release's feature level, which converts them. */
@@ -35,6 +40,8 @@ final class ConversionTest {
 
     /** The parts of a data directory, in the order in which a start converts them. */
     private static final List<String> PARTS = List.of("cluster.properties", "management", "groups");
+
+    private static final String NO_FAILOVER = "cannot fail over";
 
     @ParameterizedTest
     @FieldSource("io.waystation.system.release.UnfinalizedHome#ALL")
@@ -84,6 +91,58 @@ final class ConversionTest {
                 assertEquals(List.of("kept"), new SampleTopic(client, "Orders").bodies());
             }
             assertFinalizes(nodes);
+        }
+    }
+
+    @Test
+    void aMirrorThatIsUpgradedFirstDoesNotTakeOverWithoutWhatItHasRefused() throws Exception {
+        ClusterPlan plan = new ClusterPlan(2, 1, "sync", Map.of(), SiteLayout.TWO_AND_WITNESS);
+        Path directory = ServerKind.WAYSTATION.newDirectory();
+        try (Deployment nodes = new Deployment(Released.FIFTH.installed(), plan, directory)) {
+            nodes.start();
+            nodes.cluster().killAll(List.of("b1", "b2"));
+            nodes.start(List.of("b1", "b2"), Release.CURRENT);
+            awaitAtMirror(nodes, status -> status.contains("is not mirrored"));
+            try (Waystation client = nodes.connect()) {
+                SampleTopic.create(client, "Orders").send(List.of("kept"));
+            }
+            awaitAtMirror(nodes, status -> status.contains("\"lagMessages\":1,"));
+
+            nodes.cluster().killAll(List.of("a1", "a2"));
+            awaitAtMirror(nodes, status -> status.contains(NO_FAILOVER));
+
+            // One node reports the new level, but has no majority. Its grace period then ends.
+            int refusals = refusedFailovers(nodes);
+            nodes.start(List.of("a1"), Release.CURRENT);
+            awaitAtMirror(nodes, _ -> refusedFailovers(nodes) > refusals);
+
+            nodes.start(List.of("a2"), Release.CURRENT);
+            awaitAtMirror(nodes, status -> status.contains("\"state\":\"mirroring\""));
+            try (Waystation client = nodes.connect()) {
+                assertEquals(List.of("kept"), new SampleTopic(client, "Orders").bodies());
+            }
+        }
+    }
+
+    private static void awaitAtMirror(Deployment nodes, Predicate<String> condition) {
+        AtomicReference<String> status = new AtomicReference<>("");
+        Deployment.eventually()
+                .failFast("the mirror took over", () -> status.get().contains("\"epoch\":2"))
+                .until(
+                        () ->
+                                status.updateAndGet(
+                                        _ -> nodes.queryAt("b1", "dr", "status", "--json")),
+                        condition);
+    }
+
+    private static int refusedFailovers(Deployment nodes) {
+        try {
+            return (int)
+                    Stream.concat(nodes.log("b1").stream(), nodes.log("b2").stream())
+                            .filter(line -> line.contains(NO_FAILOVER))
+                            .count();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 

@@ -182,6 +182,13 @@ final class Deployment implements AutoCloseable {
         cluster.awaitInSync(TIMEOUT);
     }
 
+    /** Starts some stopped nodes together with the given release. */
+    void start(List<String> stopped, Release next) {
+        release = next;
+        reopen();
+        cluster.start(stopped, TIMEOUT);
+    }
+
     /** Stops all nodes, and starts them together with the given release. */
     void installEverywhereAtOnce(Release next) {
         cluster.stop();
