@@ -85,7 +85,7 @@ final class EarlierReleaseTest {
         write("n3", state("MEMBER", 1, "def"));
         homes.start("n2", "n3");
         homes.stop("n2");
-        Files.writeString(file("n3").resolveSibling("cluster.properties.tmp"), "stage=MEM");
+        Files.writeString(file("n3").resolveSibling("cluster.properties.new"), "stage=MEM");
 
         List<TransportComponent> nodes = List.of(homes.start("n3", "n2"), homes.start("n2", "n3"));
         await(() -> {

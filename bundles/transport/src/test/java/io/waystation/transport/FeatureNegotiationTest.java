@@ -223,6 +223,16 @@ final class FeatureNegotiationTest {
     }
 
     @Test
+    void aNewStandaloneNodeThatCannotStoreItsStateIsNotTakenForAnUpgradedOne() throws IOException {
+        Files.createDirectories(homes.resolve("n1/cluster.properties.new/obstacle"));
+
+        NodeFeatures features = open("n1", true);
+
+        assertEquals(FeatureLevel.BASE, features.level());
+        assertTrue(features.isJoining() && features.clusterId().isEmpty());
+    }
+
+    @Test
     void distinguishesNewerHomeFromDamagedOne() throws IOException {
         Path file = Files.createDirectories(homes.resolve("n1")).resolve("cluster.properties");
         Files.writeString(file, "featureLevel=99\nstage=UNKNOWN\n");

@@ -127,7 +127,8 @@ public final class DrLinkComponent {
                 new NodeId(settings.node_id()),
                 new InetSocketAddress(settings.bind_address(), settings.dr_port()),
                 Path.of(settings.data_folder(), "dr-votes"),
-                configuration);
+                configuration,
+                transport.features());
     }
 
     private synchronized void stop() {

@@ -6,6 +6,7 @@ import io.waystation.spi.GroupName;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
+import io.waystation.spi.cluster.ClusterFeatures;
 
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +34,7 @@ public final class LinkOptions {
     private final InetSocketAddress bind;
     private final Path votes;
     private final SiteConfiguration configuration;
+    private final ClusterFeatures features;
     private final Map<String, List<InetSocketAddress>> sites = new TreeMap<>();
     private final @Nullable InetSocketAddress witness;
     private final Limits limits;
@@ -79,11 +81,16 @@ public final class LinkOptions {
      * @param votes the directory in which this node stores its votes on site leases
      */
     public LinkOptions(
-            NodeId node, InetSocketAddress bind, Path votes, SiteConfiguration configuration) {
+            NodeId node,
+            InetSocketAddress bind,
+            Path votes,
+            SiteConfiguration configuration,
+            ClusterFeatures features) {
         this.node = node;
         this.bind = bind;
         this.votes = votes;
         this.configuration = configuration;
+        this.features = features;
         configuration
                 .sites()
                 .forEach((site, nodes) ->
@@ -101,6 +108,10 @@ public final class LinkOptions {
         int colon = endpoint.lastIndexOf(':');
         return InetSocketAddress.createUnresolved(
                 endpoint.substring(0, colon), Integer.parseInt(endpoint.substring(colon + 1)));
+    }
+
+    boolean acceptsFailoverLoss() {
+        return configuration.acceptsFailoverLoss(features);
     }
 
     public NodeId node() {

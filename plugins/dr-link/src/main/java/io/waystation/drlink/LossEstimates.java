@@ -125,11 +125,8 @@ final class LossEstimates {
     private Text manualNotice() {
         boolean isManual =
                 options.witness() != null
-                        && topology.master(mirrorSite, group)
-                                .map(mirror -> mirror.status().featureLevel())
-                                .filter(level ->
-                                        !options.configuration().acceptsFailoverLoss(level))
-                                .isPresent();
+                        && !options.acceptsFailoverLoss()
+                        && topology.master(mirrorSite, group).isPresent();
         return isManual
                 ? Text.of(
                         "FAILOVER_NOT_AUTOMATIC",

@@ -178,10 +178,7 @@ final class PrimaryMonitor {
      */
     private boolean shouldStepDown(SiteStatus own) {
         return context.isDiskStalled().getAsBoolean()
-                && (own.isSynchronous()
-                        || context.options()
-                                .configuration()
-                                .acceptsFailoverLoss(own.featureLevel()))
+                && (own.isSynchronous() || context.options().acceptsFailoverLoss())
                 && context.topology().failure(LinkOptions.WITNESS).isEmpty()
                 && context.peer()
                         .filter(peer ->

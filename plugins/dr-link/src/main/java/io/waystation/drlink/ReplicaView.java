@@ -62,15 +62,10 @@ record ReplicaView(
         return isOpen() && status().role() == SiteRole.MIRROR && status().epoch().equals(epoch);
     }
 
-    /** Returns whether an open replica's site has been finalized with the last release. */
-    boolean isSupported() {
-        return status().featureLevel() >= FeatureLevel.BASE.number();
-    }
-
-    /** Refuses an open replica that is not {@linkplain #isSupported supported}. */
+    /** Refuses an open replica whose site has not been finalized with the last release. */
     void requireSupported() {
         Check.input(
-                isSupported(),
+                status().featureLevel() >= FeatureLevel.BASE.number(),
                 "Site %s is still at feature level %s, and is not mirrored. %s",
                 node().site(),
                 status().featureLevel(),

@@ -30,9 +30,6 @@ final class TakeoverPolicy {
     private boolean wasResponding;
     private long graceFromNs;
 
-    /** The end of the primary's log at its last report from a release that is not mirrored. */
-    private long refusedPosition;
-
     TakeoverPolicy(LinkContext context) {
         this.context = context;
     }
@@ -45,7 +42,6 @@ final class TakeoverPolicy {
         LinkOptions options = context.options();
         List<ReplicaView> primaries =
                 context.topology().known(options.peerSite(), context.name()).toList();
-        boolean lacksRefusedRecords = lacksRefusedRecords(own, primaries);
         if (isInGracePeriod(primaries)
                 || !isEnabled()
                 || !own.isMaster()
@@ -72,8 +68,7 @@ final class TakeoverPolicy {
         LossEstimates estimates =
                 new LossEstimates(options, context.topology(), context.name(), own.epoch());
         if (!estimates.isSyncExpected(own)) {
-            if (!options.configuration().acceptsFailoverLoss(own.featureLevel())
-                    || lacksRefusedRecords) {
+            if (!options.acceptsFailoverLoss()) {
                 throw needsOperator(
                         Text.of(
                                 "FAILOVER_LOSS_NOT_ACCEPTED",
@@ -97,15 +92,6 @@ final class TakeoverPolicy {
     boolean isEnabled() {
         LinkOptions options = context.options();
         return options.witness() != null && !options.configuration().isTakeoverSuspended();
-    }
-
-    /** A primary that is too old to be mirrored stops for its upgrade, and may return slowly. */
-    private boolean lacksRefusedRecords(SiteStatus own, List<ReplicaView> primaries) {
-        primaries.stream()
-                .filter(replica -> replica.isPrimary() && !replica.isSupported())
-                .mapToLong(replica -> replica.status().committed().position())
-                .forEach(end -> refusedPosition = Math.max(refusedPosition, end));
-        return own.committed().position() < refusedPosition;
     }
 
     private boolean isInGracePeriod(List<ReplicaView> primaries) {

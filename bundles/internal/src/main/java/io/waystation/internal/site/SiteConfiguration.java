@@ -6,6 +6,7 @@ import io.waystation.spi.Check;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
+import io.waystation.spi.cluster.ClusterFeatures;
 import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.spi.settings.Setting;
 import io.waystation.spi.settings.SettingText;
@@ -387,13 +388,16 @@ public record SiteConfiguration(
     }
 
     /**
-     * Returns whether the mirror of an asynchronous group may take over automatically.
-     *
-     * @param featureLevel the level of this site's cluster; see {@link #upgradeChoices}
+     * Returns whether the mirror of an asynchronous group may take over automatically. A site that
+     * has rolled from the last release does so until its {@link #upgradeChoices} are made. A
+     * converted one does not, because it mirrors nothing until the primary has stopped for its own
+     * conversion.
      */
-    public boolean acceptsFailoverLoss(int featureLevel) {
+    public boolean acceptsFailoverLoss(ClusterFeatures features) {
         String value = text(FAILOVER_LOSS);
-        return value.isEmpty() ? featureLevel < FeatureLevel.V7.number() : value.equals("accept");
+        return value.isEmpty()
+                ? !features.isEnabled(FeatureLevel.V7) && features.convertedFrom().isEmpty()
+                : value.equals("accept");
     }
 
     /** Returns what an operator must choose before this site is raised to feature level 7. */

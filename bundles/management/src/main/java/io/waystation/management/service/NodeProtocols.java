@@ -41,7 +41,8 @@ public final class NodeProtocols implements ClientProtocols {
     @Override
     public boolean isEnabled(String protocol) {
         List<String> now = enabled;
-        return now.contains("all") || now.contains(protocol);
+        // The level of a joining node does not tell yet whether namespaces are separate.
+        return !store.features().isJoining() && (now.contains("all") || now.contains(protocol));
     }
 
     @Override

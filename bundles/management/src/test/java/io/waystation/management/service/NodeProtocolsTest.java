@@ -25,7 +25,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.OptionalInt;
 
 /** Tests which installations open the ports of protocol plugins without being asked. */
 final class NodeProtocolsTest {
@@ -43,7 +42,9 @@ final class NodeProtocolsTest {
         NodeMetadata node =
                 NodeMetadata.open(
                         Files.createDirectories(directory.resolve(name)),
-                        level.equals(OLD) ? new Converted() : ManualController.features(level),
+                        level.equals(OLD)
+                                ? ClusterFeatures.converted(2, new ClusterId("abc"))
+                                : ManualController.features(level),
                         isStandalone ? Optional.empty() : Optional.of(store));
         running.put(name, node);
         return new NodeProtocols(node);
@@ -112,38 +113,5 @@ final class NodeProtocolsTest {
         store.publish();
         assertTrue(
                 nodes.stream().allMatch(node -> node.isEnabled("grpc") && !node.isEnabled("amqp")));
-    }
-
-    /** The features of a home of the second release that has just been opened. */
-    private static final class Converted implements ClusterFeatures {
-        @Override
-        public FeatureLevel level() {
-            return OLD;
-        }
-
-        @Override
-        public Optional<ClusterId> clusterId() {
-            return Optional.of(new ClusterId("abc"));
-        }
-
-        @Override
-        public OptionalInt convertedFrom() {
-            return OptionalInt.of(2);
-        }
-
-        @Override
-        public boolean isJoining() {
-            return false;
-        }
-
-        @Override
-        public boolean isUpgradedFromFirstRelease() {
-            return false;
-        }
-
-        @Override
-        public boolean isRejoining() {
-            return false;
-        }
     }
 }

@@ -25,14 +25,19 @@ public interface ClusterFeatures {
      * default for code that runs outside a node, such as unit tests.
      */
     static ClusterFeatures latest() {
-        return new FixedFeatures(FeatureLevel.LATEST, null);
+        return new FixedFeatures(FeatureLevel.LATEST, null, OptionalInt.empty());
     }
 
     /**
      * Returns an instance with a constant feature level and cluster id, for tests and simulations.
      */
     static ClusterFeatures fixed(FeatureLevel level, ClusterId id) {
-        return new FixedFeatures(level, id);
+        return new FixedFeatures(level, id, OptionalInt.empty());
+    }
+
+    /** Like {@link #fixed}, for a cluster whose data was {@linkplain #convertedFrom converted}. */
+    static ClusterFeatures converted(int fromLevel, ClusterId id) {
+        return new FixedFeatures(FeatureLevel.BASE, id, OptionalInt.of(fromLevel));
     }
 
     /** Returns the active feature level, which is at least {@link FeatureLevel#BASE}. */

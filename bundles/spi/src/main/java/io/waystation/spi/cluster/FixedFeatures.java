@@ -6,7 +6,8 @@ import java.util.Optional;
 import java.util.OptionalInt;
 
 /** A constant feature level and cluster id. */
-record FixedFeatures(FeatureLevel level, @Nullable ClusterId id) implements ClusterFeatures {
+record FixedFeatures(FeatureLevel level, @Nullable ClusterId id, OptionalInt convertedFrom)
+        implements ClusterFeatures {
 
     @Override
     public Optional<ClusterId> clusterId() {
@@ -16,11 +17,6 @@ record FixedFeatures(FeatureLevel level, @Nullable ClusterId id) implements Clus
     @Override
     public boolean isJoining() {
         return false;
-    }
-
-    @Override
-    public OptionalInt convertedFrom() {
-        return OptionalInt.empty();
     }
 
     @Override

@@ -107,8 +107,10 @@ public final class NodeFeatures implements ClusterFeatures, ClusterUpgrade, Auto
         }
         newerLogs = joinsWithNewerLevel ? logs.remaining() : List.of();
         // If there is no state file, run at the base level until one has been written. The node
-        // can then start on a full disk without using a level that it has not persisted.
-        state = stored.isPresent() ? first : first.with(first.stage(), FeatureLevel.BASE);
+        // can then start on a full disk without using a level that it has not persisted. A new node
+        // remains a joining one, or it would be taken for an upgraded node, which admits anyone.
+        Stage unstored = loaded.stage() == Stage.JOINING ? Stage.JOINING : first.stage();
+        state = stored.isPresent() ? first : first.with(unstored, FeatureLevel.BASE);
         if (isConversionDue) {
             if (isStandalone) {
                 convert();

@@ -47,7 +47,11 @@ public final class RemoteSnapshotLog implements SnapshotLog {
         STATE
     }
 
-    /** Creates a reader whose responses count towards the given rate limit. */
+    /**
+     * Creates a reader whose responses count towards the given rate limit.
+     *
+     * @param featureLevel the level of the other node's site
+     */
     public RemoteSnapshotLog(
             LinkClient client, GroupName group, long snapshotId, Bandwidth bandwidth) {
         this.client = client;

@@ -138,7 +138,7 @@ final class LinkedSite implements AutoCloseable {
 
     private LinkOptions linkOptions(NodeId node, SiteConfiguration of) {
         return new LinkOptions(
-                node, sites.address(node), sites.directory.resolve(node + "-votes"), of);
+                node, sites.address(node), sites.directory.resolve(node + "-votes"), of, features);
     }
 
     void start() {

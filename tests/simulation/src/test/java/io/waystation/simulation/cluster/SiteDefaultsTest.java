@@ -100,6 +100,28 @@ class SiteDefaultsTest {
     @Test
     @Tag("full")
     @Tag("dr")
+    void aConvertedMirrorWaitsForItsOperator() throws Exception {
+        try (TwoSites sites = sites("single")) {
+            sites.a.features = ClusterFeatures.converted(5, null);
+            sites.b.features = sites.a.features;
+            sites.addWitnessOnly();
+            sites.start();
+            sites.a.stop();
+
+            sites.await(
+                    "the alarm, or a failover",
+                    () ->
+                            sites.b.status().role() != SiteRole.MIRROR
+                                    || sites.b.alarms().contains("DR_NO_PRIMARY"));
+
+            assertEquals(SiteRole.MIRROR, sites.b.status().role());
+            assertTrue(alarm(sites.b).contains("link is asynchronous"), alarm(sites.b));
+        }
+    }
+
+    @Test
+    @Tag("full")
+    @Tag("dr")
     void aDegradedSynchronousLinkNamesTheFailoverEvenIfTheLossIsAccepted() throws Exception {
         try (TwoSites sites = sites("single")) {
             sites.configure("mode", "sync");

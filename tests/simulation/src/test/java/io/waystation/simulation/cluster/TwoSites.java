@@ -11,6 +11,7 @@ import io.waystation.internal.tls.TlsFiles;
 import io.waystation.simulation.embedded.ReservedPorts;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.WaystationException;
+import io.waystation.spi.cluster.ClusterFeatures;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -117,7 +118,8 @@ final class TwoSites implements AutoCloseable {
                                 WITNESS,
                                 address(WITNESS),
                                 directory.resolve("w"),
-                                named(LinkOptions.WITNESS)),
+                                named(LinkOptions.WITNESS),
+                                ClusterFeatures.latest()),
                         new LinkHost(
                                 "default",
                                 List::of,

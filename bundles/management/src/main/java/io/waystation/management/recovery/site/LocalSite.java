@@ -150,7 +150,7 @@ public record LocalSite(
     }
 
     boolean acceptsFailoverLoss(SiteConfiguration configuration) {
-        return configuration.acceptsFailoverLoss(shared.features().level().number());
+        return configuration.acceptsFailoverLoss(shared.features());
     }
 
     boolean isChangeable() {

@@ -9,6 +9,7 @@ import io.waystation.management.Change;
 import io.waystation.management.Default;
 import io.waystation.management.Endpoint;
 import io.waystation.management.ManagementException;
+import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.Rejection;
 import io.waystation.management.Role;
 import io.waystation.management.core.state.KeyValueCache;
@@ -101,6 +102,11 @@ public final class Secrets {
                 new Change("recovery passphrase", "", ""),
                 () -> {
                     checkLength(passphrase, PASSPHRASE_CHARS_MIN);
+                    if (node.features().isJoining()) {
+                        throw new ManagementException(
+                                Reason.FAILED,
+                                node.features().obstacle(FeatureLevel.V7, "A recovery passphrase"));
+                    }
                     String forBackups = BackupSettings.derive(passphrase);
                     store.changeStored(view -> recoveryEntries(view, passphrase, forBackups));
                     return readStatus();
