@@ -47,11 +47,7 @@ public final class RemoteSnapshotLog implements SnapshotLog {
         STATE
     }
 
-    /**
-     * Creates a reader whose responses count towards the given rate limit.
-     *
-     * @param featureLevel the level of the other node's site
-     */
+    /** Creates a reader whose responses count towards the given rate limit. */
     public RemoteSnapshotLog(
             LinkClient client, GroupName group, long snapshotId, Bandwidth bandwidth) {
         this.client = client;
