@@ -396,7 +396,7 @@ public record SiteConfiguration(
     public boolean acceptsFailoverLoss(ClusterFeatures features) {
         String value = text(FAILOVER_LOSS);
         return value.isEmpty()
-                ? !features.isEnabled(FeatureLevel.V7) && features.convertedFrom().isEmpty()
+                ? !features.isEnabled(FeatureLevel.V7) && !features.isConverted()
                 : value.equals("accept");
     }
 

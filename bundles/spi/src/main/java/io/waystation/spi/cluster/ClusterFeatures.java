@@ -59,6 +59,11 @@ public interface ClusterFeatures {
      */
     OptionalInt convertedFrom();
 
+    /** Returns whether the data was {@linkplain #convertedFrom raised} from any level. */
+    default boolean isConverted() {
+        return convertedFrom().isPresent();
+    }
+
     /** Returns whether this cluster or standalone node was created by the first release. */
     boolean isUpgradedFromFirstRelease();
 

@@ -1,4 +1,4 @@
-/** Raises the feature level of a home that an earlier release has left. */
+/** What the transport must know of old feature levels to raise a home from them. */
 @NullMarked
 package io.waystation.transport.conversion;
 

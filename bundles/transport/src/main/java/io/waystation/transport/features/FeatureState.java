@@ -2,6 +2,7 @@ package io.waystation.transport.features;
 
 import io.waystation.spi.cluster.ClusterId;
 import io.waystation.spi.cluster.FeatureLevel;
+import io.waystation.transport.conversion.FirstRelease;
 
 import java.util.Comparator;
 import java.util.Optional;
@@ -69,6 +70,24 @@ public record FeatureState(
 
     Optional<ClusterId> confirmedId() {
         return clusterId().filter(_ -> isConfirmed);
+    }
+
+    /**
+     * Returns this state at {@link FeatureLevel#BASE} or above. A raised state names its former
+     * level, from which the other stores complete their conversions.
+     */
+    FeatureState converted() {
+        if (level.isAtLeast(FeatureLevel.BASE)) {
+            return this;
+        }
+        // Nodes adopt a finalized level, and this one must not raise a peer that is not upgraded.
+        return new FeatureState(
+                stage == Stage.FINALIZED ? Stage.MEMBER : stage,
+                FeatureLevel.BASE,
+                id,
+                createdMs,
+                isConfirmed && FirstRelease.sharesClusterId(level),
+                level.number());
     }
 
     FeatureState confirmed() {

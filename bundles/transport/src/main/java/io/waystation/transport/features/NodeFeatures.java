@@ -13,7 +13,7 @@ import io.waystation.spi.cluster.ClusterId;
 import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.spi.env.NodeEnvironment;
 import io.waystation.spi.text.Text;
-import io.waystation.transport.conversion.LevelConversion;
+import io.waystation.transport.conversion.FirstRelease;
 import io.waystation.transport.features.FeatureState.Stage;
 
 import org.jspecify.annotations.Nullable;
@@ -91,7 +91,7 @@ public final class NodeFeatures implements ClusterFeatures, ClusterUpgrade, Auto
         Optional<FeatureState> stored =
                 membership.load(file, isStandalone).or(() -> storeAssignedId(file, environment));
         FeatureState found = stored.orElseGet(this::initialState);
-        FeatureState loaded = LevelConversion.convert(found);
+        FeatureState loaded = found.converted();
         isConversionDue = !loaded.equals(found);
         Stage inCluster = loaded.stage() == Stage.STANDALONE ? Stage.JOINING : loaded.stage();
         FeatureState first =
@@ -164,10 +164,8 @@ public final class NodeFeatures implements ClusterFeatures, ClusterUpgrade, Auto
         if (file.isNewNode() || membership.isRejoining()) {
             return new FeatureState(Stage.JOINING, FeatureLevel.LATEST, id, nowMs);
         }
-        return file.wasDamaged()
-                ? new FeatureState(
-                        Stage.MEMBER, FeatureLevel.BASE, id, FeatureState.UNKNOWN_CREATION_MS)
-                : LevelConversion.ofFirstRelease(id);
+        FeatureLevel level = file.wasDamaged() ? FeatureLevel.BASE : FirstRelease.LEVEL;
+        return new FeatureState(Stage.MEMBER, level, id, FeatureState.UNKNOWN_CREATION_MS);
     }
 
     /** Returns whether the stored level is still below {@link FeatureLevel#BASE}. */

@@ -36,6 +36,7 @@ import io.waystation.management.core.feature.NodeServices;
 import io.waystation.management.core.feature.UserServices;
 import io.waystation.management.service.Features;
 import io.waystation.simulation.embedded.OptionalBundles;
+import io.waystation.spi.protocol.ProtocolException;
 
 import org.osgi.framework.BundleContext;
 
@@ -446,9 +447,16 @@ class LayersTest {
     static final ArchRule modulesHaveNoCycles =
             slices().matching("io.waystation.(*)..").should().beFreeOfCycles();
 
+    /** Calls on queues fail with the protocols' one exception, whose name plugins rely on. */
     @ArchTest
     static final ArchRule packagesOfAModuleHaveNoCycles =
-            slices().matching("io.waystation.(**)").should().beFreeOfCycles();
+            slices().matching("io.waystation.(**)")
+                    .should()
+                    .beFreeOfCycles()
+                    .ignoreDependency(
+                            JavaClass.Predicates.resideInAPackage(
+                                    "io.waystation.spi.protocol.queue"),
+                            JavaClass.Predicates.type(ProtocolException.class));
 
     @ArchTest
     static final ArchRule coreLogicGetsTimeFromEnvironment =
