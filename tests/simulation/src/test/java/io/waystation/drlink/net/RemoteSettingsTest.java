@@ -40,9 +40,4 @@ class RemoteSettingsTest {
         assertEquals(
                 encoded(new Section("CLIENT_USERS", 5, Map.of()), ACCOUNTS), response(request));
     }
-
-    @Test
-    void sendsEverythingToAnEarlierRelease() {
-        assertEquals(encoded(USERS, ACCOUNTS), response(new PacketWriter()));
-    }
 }

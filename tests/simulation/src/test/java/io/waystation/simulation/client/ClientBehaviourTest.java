@@ -113,17 +113,17 @@ final class ClientBehaviourTest {
     @ResourceLock(MASTER)
     void aCreatedGroupStartsAtItsCreationUnlessItsConsumerChooses() throws Exception {
         createTopic("aged", "g1");
-        // POP reads a queue that has lost no message from its start anyway.
+        // POP reads a queue from its start anyway, unless it has lost a part of its messages.
         try (RawClient raw = new RawClient(masterOf("g1"), 60_000)) {
             for (int queue = 0; queue < 4; queue++) {
                 assertEquals(0, raw.sendToQueue("aged", queue, "purged").code());
             }
         }
         Object positions = cluster.admin().get("/topics/aged/purge").path("positions");
-        cluster.admin().post("/topics/aged/purge", Map.of("positions", positions));
         send("aged", 4, 8);
         long lastSendMs = System.currentTimeMillis();
         cluster.await("the next millisecond", () -> System.currentTimeMillis() > lastSendMs);
+        cluster.admin().post("/topics/aged/purge", Map.of("positions", positions));
         for (String group : List.of("aged-readers", "aged-pop", "aged-latest")) {
             cluster.admin().post("/groups", Map.of("name", group));
         }

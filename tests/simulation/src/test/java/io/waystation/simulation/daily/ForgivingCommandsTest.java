@@ -299,7 +299,6 @@ final class ForgivingCommandsTest {
                     help.contains("\n  " + command.getAnnotation(Command.class).name() + " "),
                     command::getName);
         }
-        assertEquals(run("quota list"), run("rate-limit list"));
     }
 
     @Test

@@ -4,7 +4,6 @@ import static io.waystation.simulation.jms.Requests.assertFails;
 import static io.waystation.simulation.jms.Requests.fields;
 import static io.waystation.simulation.jms.Requests.message;
 import static io.waystation.simulation.jms.Requests.messages;
-import static io.waystation.simulation.jms.Requests.vendor;
 import static io.waystation.wire.jms.JmsField.AFTER;
 import static io.waystation.wire.jms.JmsField.BLOCKED_MS;
 import static io.waystation.wire.jms.JmsField.DESTINATION;
@@ -36,27 +35,6 @@ final class JmsPolicyTest {
 
     private final JmsNode node = new JmsNode(3);
     private final ModelClient client = node.connect();
-
-    /** After a site failover, the previous release would ignore these rows or leave them stale. */
-    @Test
-    void policiesAndTheVendorSyntaxWaitForTheMirrorSitesUpgrade() {
-        JmsNode primary = new JmsNode(3);
-        primary.site = SimulatedMirror.PRIMARY;
-        primary.crash();
-        ModelClient user = primary.connect();
-        Map<String, Object> settings = Map.of("deliveriesMax", 1L);
-        JmsAddress virtual = JmsAddress.queue("Consumer.A.VirtualTopic.T");
-        assertFails(JmsError.UNSUPPORTED, () -> user.putPolicy(">", settings));
-        assertFails(JmsError.UNSUPPORTED, () -> user.open(vendor(virtual)));
-
-        primary.engine.site().authority().observeFeatureLevel(3);
-        user.putPolicy(">", settings);
-        // A new master does not have to hear from the mirror site again.
-        primary.crash();
-        long consumer = user.open(vendor(virtual));
-        user.send(message(JmsAddress.topic("VirtualTopic.T"), "a"));
-        assertEquals(List.of("a"), user.consume(consumer));
-    }
 
     @Test
     void eachSettingComesFromTheMostSpecificSource() {

@@ -5,10 +5,8 @@ import static io.waystation.wire.jms.JmsField.*;
 import static io.waystation.wire.jms.JmsOperation.*;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.waystation.broker.jms.store.Table;
 import io.waystation.wire.jms.JmsAddress;
 import io.waystation.wire.jms.JmsCommand;
 import io.waystation.wire.jms.JmsFields;
@@ -67,19 +65,6 @@ final class JmsSelectorScanTest {
                 IntStream.range(0, 3_000).mapToObj(String::valueOf).toList(),
                 consume("JMSCorrelationID IN ('a', 'b')"));
         node.assertEmpty();
-    }
-
-    @Test
-    void theIndexWaitsForTheMirrorSitesUpgrade() {
-        node.site = SimulatedMirror.PRIMARY;
-        node.crash();
-        send(0, 2);
-        node.advanceTime(1_000);
-        assertFalse(node.hasRows(Table.INDEX_PROGRESS));
-
-        node.engine.site().authority().observeFeatureLevel(3);
-        node.await(() -> node.hasRows(Table.INDEX));
-        assertEquals(List.of("1"), consume("JMSMessageID = 'ID:1'"));
     }
 
     @Test

@@ -28,6 +28,7 @@ import java.util.Map;
 /** Tests the alarm for a data directory that an earlier release left open to other users. */
 final class ReadableDataTest {
     private static final String ALARM = "DATA_READABLE";
+    private static final String NEW_WARNING = "SENDS_DROPPED";
 
     @Test
     void theAlarmFailsNoCheckAndEndsWithItsRemedy(@TempDir(factory = InTmp.class) Path directory)
@@ -51,9 +52,14 @@ final class ReadableDataTest {
             Runnable _ =
                     node.install(
                             NodeAlarmSource.class,
-                            () -> List.of(new ReplicaAlarm("FAULT", "", 0, "Broken")));
+                            () ->
+                                    List.of(
+                                            new ReplicaAlarm("FAULT", "", 0, "Broken"),
+                                            new ReplicaAlarm(NEW_WARNING, "", 1, "Dropped")));
             List<String> sent = alarmsForAnOlderNode(node);
-            assertTrue(sent.contains("FAULT") && !sent.contains(ALARM), sent::toString);
+            assertTrue(
+                    sent.containsAll(List.of("FAULT", ALARM)) && !sent.contains(NEW_WARNING),
+                    sent::toString);
 
             for (EmbeddedNode each : cluster.nodes) {
                 setMode(each.data(), "rwx------");
@@ -78,13 +84,13 @@ final class ReadableDataTest {
         return api.get("/alarms").findValuesAsText("name").contains(ALARM);
     }
 
-    /** Sends the request of release 1.0.0, which takes every unknown alarm for an error. */
+    /** Sends the request of release 1.2.0, which takes every unknown alarm for an error. */
     private static List<String> alarmsForAnOlderNode(EmbeddedNode node) {
         NodeCall<String, JsonNode> call =
                 new NodeCall<>("node.alarms", String.class, JsonNode.class).readOnly();
         return node.service(NodeCalls.class)
                 .orElseThrow()
-                .call(node.id().value(), call, "")
+                .call(node.id().value(), call, "2")
                 .findValuesAsText("kind");
     }
 
