@@ -33,6 +33,10 @@ final class ReaderStartTest {
     @BeforeEach
     void loseTheFirstMessages() throws Exception {
         sendToBoth();
+        long position = fixture.broker.status().appendedPosition();
+        // A queue that is emptied would count as new.
+        sendToBoth();
+        awaitNextMillisecond();
         CompletableFuture<Boolean> trimmed = new CompletableFuture<>();
         Completion completion =
                 new Completion() {
@@ -46,9 +50,8 @@ final class ReaderStartTest {
                         trimmed.completeExceptionally(new AssertionError(refusal));
                     }
                 };
-        fixture.broker.engine().retention().trim(Long.MAX_VALUE, completion);
+        fixture.broker.engine().retention().trim(position, completion);
         trimmed.get(BrokerFixture.WAIT_S, TimeUnit.SECONDS);
-        sendToBoth();
     }
 
     @Test
@@ -154,11 +157,15 @@ final class ReaderStartTest {
         assertEquals(List.of("after"), BrokerFixture.bodies(client.call(pop)));
     }
 
-    private void createGroupAndSend() throws Exception {
+    private static void awaitNextMillisecond() {
         long lastSendMs = System.currentTimeMillis();
         while (System.currentTimeMillis() == lastSendMs) {
             Thread.onSpinWait();
         }
+    }
+
+    private void createGroupAndSend() throws Exception {
+        awaitNextMillisecond();
         RemotingCommand create =
                 RemotingCommand.request(RequestCode.UPDATE_AND_CREATE_SUBSCRIPTIONGROUP)
                         .withBody("{\"groupName\":\"g\"}".getBytes(StandardCharsets.UTF_8));

@@ -1,5 +1,6 @@
 package io.waystation.transport.health;
 
+import io.waystation.internal.env.ThreadEnvironment;
 import io.waystation.spi.env.SerialExecutor;
 import io.waystation.transport.health.StallDetector.Wait;
 
@@ -19,7 +20,7 @@ final class TaskSampler {
     private static final Logger LOG = LoggerFactory.getLogger(TaskSampler.class);
     private static final int CALLS_MAX = 8;
     private static final String OWN_CODE = "io.waystation.";
-    private static final String EXECUTORS = SerialExecutor.class.getPackageName();
+    private static final String EXECUTORS = ThreadEnvironment.class.getPackageName();
 
     private final Executor thread;
     private volatile boolean isSampling;

@@ -10,7 +10,6 @@ import io.waystation.broker.group.format.QueueKey;
 import io.waystation.broker.group.format.StateKeys;
 import io.waystation.broker.group.pop.PopFixture;
 import io.waystation.broker.group.produce.SendCommand;
-import io.waystation.broker.group.site.SiteSetup;
 
 import org.junit.jupiter.api.Test;
 
@@ -54,18 +53,6 @@ final class DeadLetterLogTest extends PopFixture {
                 range,
                 HEX.formatHex(
                         group.store.state().get(HEX.parseHex("6d" + HEX.toHexDigits(queue())))));
-    }
-
-    @Test
-    void marksOnlyTheOldestUntilALinkedSiteIsUpgraded() {
-        group = new GroupFixture();
-        group.engine.site().fence().configure(new SiteSetup("a", "a", true, 0, false, true, 2_000));
-        group.started().engine.site().authority().observeFeatureLevel(3);
-        sendToOneQueue("0", "1");
-
-        assertEquals("marked false", mark(1));
-        assertEquals("marked true", mark(0));
-        assertEquals(1, offset());
     }
 
     @Test

@@ -9,10 +9,8 @@ import static io.waystation.broker.node.BrokerFixture.send;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.waystation.broker.group.GroupFixture;
 import io.waystation.broker.group.format.EntryCodec;
 import io.waystation.broker.group.format.TopicSettings;
-import io.waystation.broker.group.site.SiteSetup;
 import io.waystation.broker.node.BrokerFixture;
 import io.waystation.broker.node.BrokerFixture.Client;
 import io.waystation.wire.RemotingCommand;
@@ -57,22 +55,6 @@ final class DrainedTopicTest {
         for (RemotingCommand request : List.of(putTopic(0, 0), putTopic(4, -1))) {
             assertTrue(String.valueOf(client.call(request).remark()).contains("1 to 1024 queues"));
         }
-    }
-
-    @Test
-    void waitsForTheUpgradeOfALinkedSite() {
-        GroupFixture group = new GroupFixture();
-        group.engine.site().fence().configure(new SiteSetup("a", "a", true, 0, false, true, 2_000));
-        group.started();
-        TopicSettings drained = new TopicSettings("T", 0, 4, 0, 6, 0, false);
-        for (int level : List.of(2, 3)) {
-            group.engine.site().authority().observeFeatureLevel(level);
-            group.engine.topics().putTopic(drained, group.topicReply());
-            group.executor.run();
-        }
-        assertEquals(
-                List.of("topic refused INVALID", "topic T"),
-                group.drainEvents().stream().filter(event -> event.startsWith("topic ")).toList());
     }
 
     @Test

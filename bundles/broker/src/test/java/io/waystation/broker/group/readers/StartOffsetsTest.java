@@ -17,9 +17,12 @@ import java.util.Map;
 final class StartOffsetsTest extends PopFixture {
     StartOffsetsTest() {
         sendToBoth("gone");
-        group.engine.retention().trim(group.store.appliedPosition(), group.completion(""));
-        group.executor.run();
+        long position = group.store.appliedPosition();
+        // A queue that is emptied would count as new.
         sendToBoth("old");
+        group.advanceMs(1);
+        group.engine.retention().trim(position, group.completion(""));
+        group.executor.run();
     }
 
     @Test

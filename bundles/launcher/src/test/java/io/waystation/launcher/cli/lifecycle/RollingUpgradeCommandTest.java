@@ -70,6 +70,7 @@ final class RollingUpgradeCommandTest {
     @Test
     void previewsTheUpgradeOfTheLastReleaseOnceItIsFinalized() {
         setStatus(6, 6);
+        responses.put("GET /api/v1/cluster-plugins", "{'plugins':[]}");
         responses.put(PREVIEW, "{'nodes':[],'problems':['n3 is down.']}");
 
         assertEquals(

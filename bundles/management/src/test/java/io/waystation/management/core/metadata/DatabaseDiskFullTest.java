@@ -105,8 +105,8 @@ final class DatabaseDiskFullTest {
     }
 
     private void failToOpenWith(int freeBytes) throws IOException {
+        fill(freeBytes);
         try (NodeMetadata node = NodeMetadata.standalone(disk)) {
-            fill(freeBytes);
             assertThrows(ManagementException.class, node::database);
             free();
         }
