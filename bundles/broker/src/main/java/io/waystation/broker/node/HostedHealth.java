@@ -143,6 +143,7 @@ final class HostedHealth implements DiskUser, NodeAlarmSource {
                 alarm.kind(),
                 (group + " " + alarm.subject()).strip(),
                 alarm.value(),
-                "Group " + group + ": " + alarm.message());
+                "Group " + group + ": " + alarm.message(),
+                alarm.subjects());
     }
 }

@@ -174,7 +174,7 @@ public final class GroupView extends DetailView<GroupView.Data> {
     @Override
     public void show(Data data) {
         shownAtMs = System.currentTimeMillis();
-        alarms.show(data.alarms);
+        alarms.showOf(Resource.group(name()), data.alarms);
         browseDead.setVisible(data.deadLetters.total() > 0);
         redeliver.setVisible(
                 data.deadLetters.pending() > 0

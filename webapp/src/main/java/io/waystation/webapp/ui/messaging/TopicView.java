@@ -262,7 +262,7 @@ public final class TopicView extends DetailView<TopicView.Data> {
     @Override
     public void show(Data data) {
         buttons.forEach((button, applies) -> button.setVisible(applies.test(data)));
-        alarms.show(data.alarms);
+        alarms.showOf(Resource.topic(name()), data.alarms);
         showNotices(data);
         figures.show(
                 data.settings,

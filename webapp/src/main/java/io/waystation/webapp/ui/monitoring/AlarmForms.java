@@ -6,6 +6,7 @@ import com.vaadin.flow.component.html.Paragraph;
 import com.vaadin.flow.component.select.Select;
 import com.vaadin.flow.component.textfield.TextField;
 
+import io.waystation.management.Resource;
 import io.waystation.management.monitoring.alert.AlarmActions;
 import io.waystation.management.monitoring.alert.AlarmCatalog;
 import io.waystation.management.monitoring.alert.AlarmType;
@@ -13,6 +14,8 @@ import io.waystation.management.monitoring.alert.ClusterAlarm;
 import io.waystation.webapp.ui.ConsoleView;
 import io.waystation.webapp.ui.Form;
 import io.waystation.webapp.ui.Formats;
+
+import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -22,17 +25,17 @@ import java.util.stream.Stream;
 record AlarmForms(ConsoleView view) {
     private static final List<Integer> MINUTES = List.of(15, 60, 240, 720, 1_440, 10_080, 43_200);
 
-    void acknowledge(ClusterAlarm alarm) {
+    void acknowledge(@Nullable Resource owner, ClusterAlarm alarm) {
         TextField comment = comment();
         new Form(view, title(alarm.name()))
                 .with(new Paragraph(view.getTranslation("alarm.acknowledge.effect")), comment)
                 .open(
                         "button.acknowledge-alarm",
-                        () -> actions().acknowledge(alarm.name(), comment.getValue()));
+                        () -> actions().acknowledgeFor(owner, alarm.name(), comment.getValue()));
     }
 
-    void unacknowledge(ClusterAlarm alarm) {
-        actions().unacknowledge(alarm.name());
+    void unacknowledge(@Nullable Resource owner, ClusterAlarm alarm) {
+        actions().unacknowledgeFor(owner, alarm.name());
         view.refresh();
     }
 

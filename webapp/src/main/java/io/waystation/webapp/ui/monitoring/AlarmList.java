@@ -4,6 +4,7 @@ import com.vaadin.flow.component.Component;
 import com.vaadin.flow.component.html.Div;
 import com.vaadin.flow.component.html.Span;
 
+import io.waystation.management.Resource;
 import io.waystation.management.monitoring.alert.Acknowledgement;
 import io.waystation.management.monitoring.alert.Alarm;
 import io.waystation.management.monitoring.alert.AlarmActions;
@@ -15,6 +16,8 @@ import io.waystation.webapp.ui.ConsoleView;
 import io.waystation.webapp.ui.Formats;
 import io.waystation.webapp.ui.HelpLink;
 import io.waystation.webapp.ui.Status;
+
+import org.jspecify.annotations.Nullable;
 
 import java.util.HashSet;
 import java.util.List;
@@ -32,6 +35,7 @@ public final class AlarmList extends Div {
     private final transient AlarmRemedies remedies;
     private final transient Set<String> expanded = new HashSet<>();
     private transient List<ClusterAlarm> shown = List.of();
+    private transient @Nullable Resource owner;
 
     public AlarmList(ConsoleView view) {
         this.view = view;
@@ -51,7 +55,13 @@ public final class AlarmList extends Div {
                         .toList());
     }
 
-    public void show(List<ClusterAlarm> alarms) {
+    /** Shows the alarms of one owner. An acknowledgement then leaves those of others open. */
+    public void showOf(Resource owner, List<ClusterAlarm> alarms) {
+        this.owner = owner;
+        show(alarms);
+    }
+
+    void show(List<ClusterAlarm> alarms) {
         // A click on a button that has just been replaced would be lost.
         if (!alarms.equals(shown)) {
             shown = alarms;
@@ -109,11 +119,11 @@ public final class AlarmList extends Div {
                         ? remedies.offer(
                                 AlarmActions.ACKNOWLEDGE_ALARM,
                                 "acknowledge-alarm",
-                                () -> forms.acknowledge(alarm))
+                                () -> forms.acknowledge(owner, alarm))
                         : remedies.offer(
                                 AlarmActions.ACKNOWLEDGE_ALARM,
                                 "unacknowledge-alarm",
-                                () -> forms.unacknowledge(alarm));
+                                () -> forms.unacknowledge(owner, alarm));
         acknowledge.ifPresent(heading::add);
         remedies.offer(
                         AlarmActions.SILENCE_ALARM,

@@ -9,24 +9,36 @@ import io.waystation.management.messaging.retention.RetentionActions;
 import io.waystation.management.messaging.retention.RetentionReport;
 import io.waystation.management.monitoring.alert.Alarm;
 import io.waystation.management.monitoring.alert.AlarmType;
+import io.waystation.spi.alarm.AlarmSubject.Kind;
 import io.waystation.webapp.ui.ConsoleView;
 import io.waystation.webapp.ui.DetailView;
 import io.waystation.webapp.ui.Links;
 
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
-import java.util.Locale;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 
 /** Creates the button or link that an alarm declares as its remedy. */
 record AlarmRemedies(ConsoleView view) {
     /** Returns a text that is equal for the occurrences that have the same remedy. */
     static String target(Alarm alarm) {
-        if (alarm.type().owner() == AlarmType.Owner.READER && !alarm.reader().isEmpty()) {
-            return Links.consumerGroup(alarm.reader());
+        if (alarm.type().owner() == AlarmType.Owner.REPORTED) {
+            return first(alarm, Kind.CONSUMER_GROUP, Links::consumerGroup)
+                    .or(() -> first(alarm, Kind.TOPIC, Links::topic))
+                    .orElse(alarm.type().page());
         }
-        if (alarm.type().owner() == AlarmType.Owner.READER && !alarm.topics().isEmpty()) {
-            return Links.topic(alarm.topics().getFirst());
+        if (alarm.type().button().equals("jms-open")) {
+            return first(
+                            alarm,
+                            Kind.JMS_QUEUE,
+                            name -> Links.jmsDestination(DestinationKind.QUEUE, name))
+                    .or(() ->
+                            first(
+                                    alarm,
+                                    Kind.JMS_TOPIC,
+                                    name -> Links.jmsDestination(DestinationKind.TOPIC, name)))
+                    .orElse("");
         }
         if (alarm.type().button().equals("free-backlog")) {
             return alarm.item();
@@ -45,7 +57,7 @@ record AlarmRemedies(ConsoleView view) {
         return switch (id) {
             case "" -> linkTo(target);
             case "jms-open" ->
-                    Optional.of(jmsPage(alarm.of()))
+                    Optional.of(target)
                             .filter(this::isElsewhere)
                             .map(url -> view.button(id, () -> Links.open(url)));
             case "free-backlog" -> new BacklogRemedy(this).of(target);
@@ -81,11 +93,9 @@ record AlarmRemedies(ConsoleView view) {
                 : Optional.empty();
     }
 
-    /** Returns the page of a destination, which an alarm names as in {@code queue ORDERS}. */
-    private static String jmsPage(String subject) {
-        String[] parts = subject.split(" ", 2);
-        return Links.jmsDestination(
-                DestinationKind.valueOf(parts[0].toUpperCase(Locale.ROOT)), parts[1]);
+    /** Returns the page of an alarm's first subject of a kind. */
+    private static Optional<String> first(Alarm alarm, Kind kind, UnaryOperator<String> page) {
+        return alarm.names(kind).stream().findFirst().map(page);
     }
 
     private void releaseSpace(String group) {

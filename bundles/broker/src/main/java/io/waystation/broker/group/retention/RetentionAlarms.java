@@ -1,12 +1,15 @@
 package io.waystation.broker.group.retention;
 
 import io.waystation.broker.group.alarm.GroupAlarms;
+import io.waystation.broker.group.format.Names;
 import io.waystation.broker.group.format.RetentionCheckpoint;
 import io.waystation.broker.group.metadata.RemovalLog;
 import io.waystation.broker.group.retention.Unread.Backlog;
 import io.waystation.internal.alarm.SharedLimit;
 import io.waystation.internal.settings.data.TopicPolicy;
 import io.waystation.spi.GroupName;
+import io.waystation.spi.alarm.AlarmSubject;
+import io.waystation.spi.alarm.AlarmSubject.Kind;
 import io.waystation.spi.alarm.ReplicaAlarm;
 
 import org.jspecify.annotations.Nullable;
@@ -24,6 +27,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Raises the master's retention alarms. Each consumer group and each dead-letter topic has its own
@@ -39,6 +43,9 @@ public final class RetentionAlarms {
     private static final String RETENTION_PAUSED = "RETENTION_PAUSED";
     private static final String RETENTION_HELD = "RETENTION_HELD";
     private static final String RECLAIM_FAILED = "RECLAIM_FAILED";
+
+    /** The most topics that one alarm names, because it travels in every status of the replica. */
+    private static final int TOPICS_MAX = 100;
 
     private static final SharedLimit POLICIES =
             new SharedLimit(
@@ -144,15 +151,9 @@ public final class RetentionAlarms {
                             .sorted()
                             .map(Object::toString)
                             .collect(Collectors.joining(" and "));
-            long messages = own.stream().mapToLong(RemovalLog.Loss::messages).sum();
-            Unread unread =
-                    new Unread(messages, own.stream().map(RetentionAlarms::backlogOf).toList());
+            List<Backlog> backlogs = own.stream().map(RetentionAlarms::backlogOf).toList();
             raised.add(
-                    new ReplicaAlarm(
-                            UNREAD_DELETED,
-                            subject,
-                            messages,
-                            describeLoss(causes, unread.describe())));
+                    alarm(UNREAD_DELETED, subject, backlogs, text -> describeLoss(causes, text)));
         });
         alarms.ofMaster().replace(UNREAD_DELETED, raised);
     }
@@ -227,7 +228,7 @@ public final class RetentionAlarms {
         return bySubject(kind, unread, this::subject, message);
     }
 
-    private static List<ReplicaAlarm> bySubject(
+    private List<ReplicaAlarm> bySubject(
             String kind,
             Unread unread,
             Function<Backlog, String> subjectOf,
@@ -238,12 +239,39 @@ public final class RetentionAlarms {
                         .collect(
                                 Collectors.groupingBy(
                                         subjectOf, LinkedHashMap::new, Collectors.toList()));
-        subjects.forEach((subject, backlogs) -> {
-            long messages = backlogs.stream().mapToLong(Backlog::messages).sum();
-            String text = message.apply(new Unread(messages, backlogs).describe());
-            raised.add(new ReplicaAlarm(kind, subject, messages, text));
-        });
+        subjects.forEach(
+                (subject, backlogs) -> raised.add(alarm(kind, subject, backlogs, message)));
         return raised;
+    }
+
+    private ReplicaAlarm alarm(
+            String kind, String subject, List<Backlog> backlogs, UnaryOperator<String> message) {
+        Unread unread = new Unread(backlogs.stream().mapToLong(Backlog::messages).sum(), backlogs);
+        return new ReplicaAlarm(
+                kind,
+                subject,
+                unread.messages(),
+                message.apply(unread.describe()),
+                subjects(unread));
+    }
+
+    /** Returns the consumer group of the largest backlog, and the most affected topics. */
+    private List<AlarmSubject> subjects(Unread unread) {
+        Backlog largest = unread.backlogs().getFirst();
+        String reader =
+                isDeadLetterTopic.test(largest.topic())
+                        ? largest.topic().substring(Names.DEAD_LETTER_PREFIX.length())
+                        : largest.consumerGroup();
+        Map<String, Long> topics = new LinkedHashMap<>();
+        unread.backlogs().forEach(each -> topics.merge(each.topic(), each.messages(), Long::sum));
+        return Stream.concat(
+                        Stream.of(Kind.CONSUMER_GROUP.named(reader)).filter(_ -> !reader.isEmpty()),
+                        topics.entrySet().stream()
+                                .limit(TOPICS_MAX)
+                                .map(each ->
+                                        new AlarmSubject(
+                                                Kind.TOPIC, each.getKey(), each.getValue())))
+                .toList();
     }
 
     private String subject(Backlog backlog) {

@@ -12,6 +12,8 @@ import io.waystation.broker.group.health.DiskUsage;
 import io.waystation.broker.group.pop.PopProbe;
 import io.waystation.broker.memory.MemoryGroupStore;
 import io.waystation.spi.NodeId;
+import io.waystation.spi.alarm.AlarmSubject;
+import io.waystation.spi.alarm.AlarmSubject.Kind;
 import io.waystation.spi.alarm.ReplicaAlarm;
 
 import org.junit.jupiter.api.Test;
@@ -204,6 +206,9 @@ final class DiskPressureTest extends RetentionFixture {
                 group.engine.alarms().list().stream()
                         .map(alarm -> alarm.kind() + " " + alarm.subject() + " " + alarm.value())
                         .toList());
+        assertEquals(
+                List.of(Kind.CONSUMER_GROUP.named("a"), new AlarmSubject(Kind.TOPIC, "T", 6)),
+                group.engine.alarms().list().getFirst().subjects());
     }
 
     @Test

@@ -3,21 +3,18 @@ package io.waystation.management.monitoring.alert;
 import io.waystation.management.Resource;
 import io.waystation.management.monitoring.alert.AlarmType.Scope;
 import io.waystation.management.monitoring.alert.AlarmType.Severity;
-import io.waystation.management.monitoring.metrics.JmsLoad;
 import io.waystation.management.monitoring.notification.Episode.Description;
+import io.waystation.spi.alarm.AlarmSubject;
+import io.waystation.spi.alarm.AlarmSubject.Kind;
 import io.waystation.spi.alarm.ReplicaAlarm;
-import io.waystation.wire.message.Names;
 
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
-import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * One occurrence of an {@link AlarmType}. Immutable.
@@ -29,7 +26,9 @@ import java.util.stream.Stream;
  * @param sinceMs when this node first observed the condition, in epoch milliseconds
  * @param subject distinguishes between several alarms of the same kind from one source; empty if
  *     the console detected the alarm
- * @param detail the description in English; empty unless a node or a replica raised the alarm
+ * @param detail the description in English; empty unless a node or a replica raised the alarm. It
+ *     is only displayed, and decides nothing
+ * @param subjects what the alarm is about
  */
 public record Alarm(
         String name,
@@ -39,7 +38,8 @@ public record Alarm(
         long value,
         long sinceMs,
         String subject,
-        String detail) {
+        String detail,
+        List<AlarmSubject> subjects) {
     /** The kinds that are no names. */
     public static final List<String> GENERAL_KINDS = List.of("NODE", "REPLICA");
 
@@ -49,9 +49,8 @@ public record Alarm(
 
     private static final Pattern PLACEHOLDER = Pattern.compile("\\{(\\w+)}");
 
-    private static final Pattern BACKLOG = Pattern.compile("(\\d+) in topic (\\S+) \\(");
-
-    private static final Pattern OMISSION = Pattern.compile(" and \\d+ smaller backlogs");
+    /** The most topics that a sentence names. */
+    private static final int NAMED_MAX = 5;
 
     /** The identity of an alarm, which stays the same when its value changes. */
     public record Cause(String kind, String of, String subject) {
@@ -63,13 +62,17 @@ public record Alarm(
 
     /** Creates an alarm, with the name and severity that follow from its cause. */
     public static Alarm from(Cause cause, long value, long sinceMs, String detail) {
+        return from(cause, value, sinceMs, detail, List.of());
+    }
+
+    private static Alarm from(
+            Cause cause, long value, long sinceMs, String detail, List<AlarmSubject> reported) {
         boolean isGeneral = GENERAL_KINDS.contains(cause.kind);
         AlarmType type =
                 AlarmCatalog.named(isGeneral ? cause.subject.split(" ", 2)[0] : cause.kind);
+        String item = withoutName(cause.kind, cause.subject);
         boolean isRepaired =
-                type.repeatedByMaster()
-                        && cause.of.contains("@")
-                        && !cause.of.endsWith("@" + withoutName(cause.kind, cause.subject));
+                type.repeatedByMaster() && cause.of.contains("@") && !cause.of.endsWith("@" + item);
         return new Alarm(
                 type.name(),
                 isRepaired ? Severity.WARNING : type.severity(),
@@ -78,7 +81,8 @@ public record Alarm(
                 value,
                 sinceMs,
                 cause.subject,
-                detail);
+                detail,
+                AlarmSubjects.of(type, cause.of, item, reported));
     }
 
     static Alarm from(Description notified) {
@@ -95,7 +99,7 @@ public record Alarm(
                                 source.contains("@") ? "REPLICA" : "NODE",
                                 source,
                                 (alarm.kind() + " " + alarm.subject()).strip());
-        return from(cause, alarm.value(), nowMs, alarm.message());
+        return from(cause, alarm.value(), nowMs, alarm.message(), alarm.subjects());
     }
 
     private static String withoutName(String kind, String subject) {
@@ -115,67 +119,37 @@ public record Alarm(
         return withoutName(kind, subject);
     }
 
+    /** Returns the names of the subjects that have one of the given kinds. */
+    public List<String> names(Kind... kinds) {
+        return subjects.stream()
+                .filter(each -> List.of(kinds).contains(each.kind()))
+                .map(AlarmSubject::name)
+                .toList();
+    }
+
     /** Returns the affected node; empty unless the alarm is about a node or replica. */
     public String node() {
-        Scope scope = type().scope();
-        return scope == Scope.NODE || scope == Scope.REPLICA
-                ? of.substring(of.indexOf('@') + 1)
-                : "";
+        return names(Kind.NODE).stream().findFirst().orElse("");
     }
 
-    /** Returns the affected broker group, consumer group or destination; empty if there is none. */
+    /** Returns the affected broker group, or else the consumer group; empty if there is none. */
     public String group() {
-        if (!of.equals(node())) {
-            return of.split("@", 2)[0];
-        }
-        // A node that reports for its replica starts the subject with the group.
-        return type().scope() == Scope.REPLICA ? item().split(" ", 2)[0] : "";
+        return names(Kind.BROKER_GROUP, Kind.CONSUMER_GROUP).stream().findFirst().orElse("");
     }
 
-    /** Returns what this alarm is about. A user whose roles cover any of it sees the alarm. */
+    /**
+     * Returns what a user's roles must cover a part of to see this alarm. That is the cluster
+     * unless a subject belongs to an application.
+     */
     List<Resource> resources() {
-        return switch (type().owner()) {
-            case TOPIC -> List.of(Resource.topic(item()));
-            case DESTINATION -> List.of(JmsLoad.resourceOf(item()));
-            case READER -> readerAndTopics();
-            case APPLICATION, CLUSTER -> List.of(sampledResource());
-        };
+        List<Resource> owned =
+                subjects.stream().flatMap(each -> AlarmSubjects.resource(each).stream()).toList();
+        return owned.isEmpty() ? List.of(Resource.CLUSTER) : owned;
     }
 
-    private Resource sampledResource() {
-        if (type().scope() != Scope.QUEUE || of.isEmpty()) {
-            return Resource.CLUSTER;
-        }
-        // Only the subject of a JMS destination has a space.
-        return of.contains(" ") ? JmsLoad.resourceOf(of) : Resource.group(group());
-    }
-
-    /** The fields of a replica's alarm are released, so only its text can name the topics. */
-    private List<Resource> readerAndTopics() {
-        Stream<Resource> reader =
-                Stream.of(item())
-                        .filter(name -> !name.isEmpty())
-                        .map(name ->
-                                Names.isDlqTopic(name)
-                                        ? Resource.topic(name)
-                                        : Resource.group(name));
-        Stream<Resource> topics = topics().stream().map(Resource::topic);
-        List<Resource> all = Stream.concat(reader, topics).distinct().toList();
-        return all.isEmpty() ? List.of(Resource.CLUSTER) : all;
-    }
-
-    /** Returns the topics whose unread messages the detail counts. */
-    public List<String> topics() {
-        return BACKLOG.matcher(detail).results().map(match -> match.group(2)).distinct().toList();
-    }
-
-    /** Returns the consumer group of an alarm about unread messages; empty if it names none. */
-    public String reader() {
-        return Names.isDlqTopic(item())
-                ? item().substring(Names.DLQ_PREFIX.length())
-                : topics().contains(item()) && !detail.contains("(consumer group " + item() + ")")
-                        ? ""
-                        : item();
+    /** Returns whether the page of a topic, consumer group or JMS destination lists this alarm. */
+    boolean belongsTo(Resource owner) {
+        return type().concernsApplications() && resources().contains(owner);
     }
 
     boolean concerns(Predicate<Resource> isPermitted) {
@@ -189,23 +163,22 @@ public record Alarm(
             return this;
         }
         String own = all.stream().filter(isPermitted).findFirst().orElseThrow().name();
-        List<MatchResult> backlogs =
-                BACKLOG.matcher(detail)
-                        .results()
-                        .filter(match -> isPermitted.test(Resource.topic(match.group(2))))
+        List<AlarmSubject> visible =
+                subjects.stream()
+                        .filter(each -> AlarmSubjects.resource(each).stream().allMatch(isPermitted))
                         .toList();
-        String ownTopics =
-                backlogs.stream()
-                        .map(match -> match.group() + "unread)")
-                        .collect(Collectors.joining(", "));
         // The sentence attributes the value to the topics that it names.
-        long ownValue =
-                backlogs.isEmpty()
-                        ? value
-                        : backlogs.stream()
-                                .mapToLong(match -> Long.parseLong(match.group(1)))
-                                .sum();
-        return new Alarm(name, severity, kind, of, ownValue, sinceMs, own, ownTopics);
+        long ownValue = visible.stream().mapToLong(AlarmSubject::value).sum();
+        return new Alarm(
+                name,
+                severity,
+                kind,
+                of,
+                ownValue == 0 ? value : ownValue,
+                sinceMs,
+                own,
+                "",
+                visible);
     }
 
     /** Returns whether alarms of consumer groups or destinations may be missing during this one. */
@@ -236,24 +209,20 @@ public record Alarm(
             case "of" -> of;
             case "node" -> node();
             case "group" -> group();
-            case "subject", "site" -> itemWithoutGroup();
+            case "subject", "site" -> AlarmSubjects.withoutGroup(type(), of, item());
             case "value" -> String.format(Locale.ROOT, "%,d", value);
-            case "topics" ->
-                    topics().isEmpty()
-                            ? "-"
-                            : String.join(", ", topics())
-                                    + (OMISSION.matcher(detail).find() ? ", ..." : "");
-            case "reader" -> reader().isEmpty() ? "-" : reader();
+            case "topics" -> listed(names(Kind.TOPIC));
+            case "reader" -> listed(names(Kind.CONSUMER_GROUP));
             case "detail" -> detail;
             default -> throw new IllegalArgumentException("Unknown placeholder " + placeholder);
         };
     }
 
-    /** A node that reports for its replica starts the subject with the group. */
-    private String itemWithoutGroup() {
-        return type().scope() == Scope.REPLICA && of.equals(node())
-                ? item().substring(item().indexOf(' ') + 1)
-                : item();
+    private static String listed(List<String> names) {
+        if (names.size() > NAMED_MAX) {
+            return String.join(", ", names.subList(0, NAMED_MAX)) + ", ...";
+        }
+        return names.isEmpty() ? "-" : String.join(", ", names);
     }
 
     /** Returns whether this fault keeps a check from observing another alarm. */
@@ -271,7 +240,7 @@ public record Alarm(
     }
 
     Alarm since(long timeMs) {
-        return new Alarm(name, severity, kind, of, value, timeMs, subject, detail);
+        return new Alarm(name, severity, kind, of, value, timeMs, subject, detail, subjects);
     }
 
     Cause cause() {

@@ -10,6 +10,8 @@ import io.waystation.management.Resource;
 import io.waystation.management.Role;
 import io.waystation.management.core.connect.ClusterStatus;
 
+import org.jspecify.annotations.Nullable;
+
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Set;
@@ -48,11 +50,24 @@ public final class AlarmActions {
             action = "ACKNOWLEDGE_ALARM",
             summary = "Acknowledges the active occurrences of an alarm, until they end")
     public void acknowledge(String name, @Default("") String comment) {
+        acknowledgeFor(null, name, comment);
+    }
+
+    /**
+     * Acknowledges the occurrences of an alarm that {@link Alarms#summaryOf} lists for an owner.
+     *
+     * @param owner null for all occurrences
+     */
+    public void acknowledgeFor(@Nullable Resource owner, String name, String comment) {
         context.filtered()
                 .change(
                         ACKNOWLEDGE_ALARM,
-                        new Change(name, "", ("acknowledged " + comment).strip()),
-                        () -> record(name, requireActive(name), checked("comment", comment)));
+                        new Change(target(owner, name), "", ("acknowledged " + comment).strip()),
+                        () ->
+                                record(
+                                        name,
+                                        requireActive(owner, name),
+                                        checked("comment", comment)));
     }
 
     @Endpoint(
@@ -60,21 +75,31 @@ public final class AlarmActions {
             action = "ACKNOWLEDGE_ALARM",
             summary = "Withdraws the acknowledgement of an alarm")
     public void unacknowledge(String name) {
+        unacknowledgeFor(null, name);
+    }
+
+    /** Withdraws what {@link #acknowledgeFor} has acknowledged. */
+    public void unacknowledgeFor(@Nullable Resource owner, String name) {
         context.filtered()
                 .change(
                         ACKNOWLEDGE_ALARM,
-                        new Change(name, "acknowledged", "new"),
-                        () -> withdraw(known(name)));
+                        new Change(target(owner, name), "acknowledged", "new"),
+                        () -> withdraw(owner, known(name)));
     }
 
-    private void withdraw(String name) {
-        boolean ownsAll = context.permitted(ACKNOWLEDGE_ALARM).test(Resource.CLUSTER);
+    private static String target(@Nullable Resource owner, String name) {
+        return owner == null ? name : name + " " + owner.name();
+    }
+
+    private void withdraw(@Nullable Resource owner, String name) {
+        boolean ownsAll =
+                owner == null && context.permitted(ACKNOWLEDGE_ALARM).test(Resource.CLUSTER);
         store.change(now ->
                 ownsAll
                         ? now.withAcknowledgements(
                                 now.acknowledgements().stream()
                                         .filter(each -> !each.name().equals(name)))
-                        : now.withoutAcknowledgementOf(Set.copyOf(own(name))));
+                        : now.withoutAcknowledgementOf(Set.copyOf(own(owner, name))));
     }
 
     private void record(String name, List<Alarm.Cause> causes, String comment) {
@@ -164,16 +189,17 @@ public final class AlarmActions {
     }
 
     /** Returns the active occurrences of an alarm that the user may acknowledge. */
-    private List<Alarm.Cause> own(String name) {
+    private List<Alarm.Cause> own(@Nullable Resource owner, String name) {
         Predicate<Resource> isPermitted = context.permitted(ACKNOWLEDGE_ALARM);
         return board.list().stream()
                 .filter(alarm -> alarm.is(name) && alarm.concerns(isPermitted))
+                .filter(alarm -> owner == null || alarm.belongsTo(owner))
                 .map(Alarm::cause)
                 .toList();
     }
 
-    private List<Alarm.Cause> requireActive(String name) {
-        List<Alarm.Cause> causes = own(name);
+    private List<Alarm.Cause> requireActive(@Nullable Resource owner, String name) {
+        List<Alarm.Cause> causes = own(owner, name);
         if (causes.isEmpty()) {
             throw Reason.NOT_FOUND.because(
                     "ALARM_NOT_ACTIVE", "No alarm named {0} is active", name);

@@ -9,7 +9,7 @@ import java.util.Objects;
  * and commands may contain the placeholders of {@link Alarm#fill}. Omitted texts are empty.
  *
  * @param name identifies the alarm in the API, metrics and silences, so it must never change
- * @param owner whose alarm it is, if a replica raises it about an application
+ * @param owner whose alarm it is, if it is about an application
  * @param level the feature level of the release that adds the alarm; omitted once that is the last
  *     release or an earlier one
  * @param condition when the alarm is raised by default, in Markdown
@@ -45,17 +45,20 @@ public record AlarmType(
         owner = Objects.requireNonNullElse(owner, Owner.CLUSTER);
     }
 
-    /** What the subject of a replica's alarm names. */
+    /** What an alarm's subject names, or its {@link Alarm#of} in the scope {@link Scope#QUEUE}. */
     public enum Owner {
         /** Nothing that belongs to an application. */
         CLUSTER,
         /** Something of an application that no role can own, such as a message property. */
         APPLICATION,
         TOPIC,
-        /** A consumer group, or its dead letters. The detail names the topics. */
-        READER,
-        /** A JMS destination. */
-        DESTINATION
+        /** A consumer group, which may be followed by {@code @topic}. */
+        CONSUMER_GROUP,
+        JMS_QUEUE,
+        /** A JMS destination, as {@code queue NAME} or {@code topic NAME}. */
+        DESTINATION,
+        /** The subject only tells alarms apart, and the replica reports what each is about. */
+        REPORTED
     }
 
     /** The importance of an alarm, highest first. */
@@ -101,7 +104,7 @@ public record AlarmType(
 
     /** Returns whether it warns about an application, and says nothing of the cluster's health. */
     public boolean concernsApplications() {
-        return scope == Scope.QUEUE || owner != Owner.CLUSTER;
+        return owner != Owner.CLUSTER;
     }
 
     /** Returns the texts in the supported language that is closest to a locale. */

@@ -53,8 +53,7 @@ public final class Alarms {
 
     /** Returns the active alarms of one topic, consumer group or JMS destination. */
     public List<ClusterAlarm> summaryOf(Resource owner) {
-        return summary(
-                alarm -> alarm.type().concernsApplications() && alarm.resources().contains(owner));
+        return summary(alarm -> alarm.belongsTo(owner));
     }
 
     private List<ClusterAlarm> summary(Predicate<Alarm> filter) {

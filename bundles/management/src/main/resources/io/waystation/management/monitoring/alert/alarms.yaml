@@ -688,7 +688,7 @@
 - name: UNREAD_DELETED
   severity: warning
   scope: replica
-  owner: reader
+  owner: reported
   condition: unread messages were deleted; clears an hour after the last deletion, also across a failover
   en:
     title: Unread messages deleted
@@ -705,7 +705,7 @@
 - name: UNREAD_EXPIRING
   severity: warning
   scope: replica
-  owner: reader
+  owner: reported
   condition: unread messages are within the last tenth of the age or size limit; checked once a minute
   en:
     title: Unread messages expire soon
@@ -770,6 +770,7 @@
 - name: CONSUMER_ABSENT
   severity: warning
   scope: queue
+  owner: consumer_group
   condition: a consumer group has no member, and a message has waited for it for 10 minutes
   en:
     title: No consumer
@@ -785,6 +786,7 @@
 - name: CONSUMER_DELAY
   severity: warning
   scope: queue
+  owner: consumer_group
   condition: a message has waited for a connected consumer group for 10 minutes
   en:
     title: Slow or blocked consumer
@@ -800,6 +802,7 @@
 - name: DEAD_LETTERS
   severity: warning
   scope: queue
+  owner: consumer_group
   condition: a consumer group has a pending dead letter
   en:
     title: Dead letters
@@ -851,6 +854,7 @@
 - name: CONSUMERS_MORE
   severity: warning
   scope: queue
+  owner: application
   condition: more than 20 consumer groups have the same alarm; the value counts those that are not listed
   en:
     title: More consumer alarms
@@ -866,6 +870,7 @@
 - name: BACKLOG
   severity: warning
   scope: queue
+  owner: consumer_group
   condition: a consumer group lags by 100,000 messages and is among the 100 most lagging
   en:
     title: Consumer lag
@@ -882,6 +887,7 @@
 - name: TOPIC_BACKLOG
   severity: warning
   scope: queue
+  owner: consumer_group
   condition: a consumer group's lag in a topic has reached the threshold that `rate-limit set` gave it
   en:
     title: Consumer lag in a topic
@@ -898,6 +904,7 @@
 - name: TOPIC_DELAY
   severity: warning
   scope: queue
+  owner: consumer_group
   condition: a consumer group's delay in a topic has reached the threshold that `rate-limit set` gave it
   en:
     title: Consumer delay in a topic
@@ -962,6 +969,7 @@
 - name: JMS_BACKLOG
   severity: warning
   scope: queue
+  owner: destination
   condition: a queue or topic holds 100,000 messages (`JMS_BACKLOG_MESSAGES`)
   en:
     title: JMS backlog
@@ -978,6 +986,7 @@
 - name: JMS_AGE
   severity: warning
   scope: queue
+  owner: destination
   condition: the oldest message of a queue or topic is an hour old (`JMS_AGE_SECONDS`)
   en:
     title: Old JMS message
@@ -994,6 +1003,7 @@
 - name: JMS_DEAD_LETTERS
   severity: warning
   scope: queue
+  owner: destination
   condition: a dead-letter or expiry queue holds a message (`JMS_DEAD_LETTERS`)
   en:
     title: JMS dead letters
@@ -1010,6 +1020,7 @@
 - name: JMS_MORE
   severity: warning
   scope: queue
+  owner: application
   condition: more than 20 destinations have the same alarm; the value counts those that are not listed
   en:
     title: More JMS alarms
@@ -1148,7 +1159,7 @@
 - name: FILTER_CHANGED
   severity: info
   scope: replica
-  owner: reader
+  owner: consumer_group
   condition: within the last hour, an HTTP, gRPC or POP request has replaced the filter of its consumer group
   en:
     title: Consumer group changed its filter
@@ -1164,7 +1175,7 @@
 - name: FILTERS_DIFFER
   severity: warning
   scope: replica
-  owner: reader
+  owner: consumer_group
   condition: a member of a consumer group waits at a message that only a member with another filter wants
   en:
     title: Members of a consumer group have different filters
@@ -1230,7 +1241,7 @@
 - name: JMS_EXPIRY_QUEUE_FULL
   severity: warning
   scope: replica
-  owner: destination
+  owner: jms_queue
   condition: a full expiry queue discarded a message within the last 10 minutes
   en:
     title: JMS expiry queue full

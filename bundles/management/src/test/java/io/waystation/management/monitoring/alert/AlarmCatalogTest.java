@@ -43,6 +43,9 @@ final class AlarmCatalogTest {
                             type.zh().title(),
                             type.zh().remedy())
                     .forEach(text -> assertFalse(text.isEmpty(), type.name()));
+            assertTrue(
+                    type.scope() != AlarmType.Scope.QUEUE || type.concernsApplications(),
+                    type.name());
             assertEquals(
                     matches("\\{(\\w+)", type.en().message()),
                     matches("\\{(\\w+)", type.zh().message()));

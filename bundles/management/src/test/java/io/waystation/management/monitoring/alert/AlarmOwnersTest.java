@@ -7,22 +7,32 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.waystation.controller.KeyValues;
 import io.waystation.management.Change;
 import io.waystation.management.Resource;
+import io.waystation.management.core.state.JsonMappers;
 import io.waystation.management.core.state.SecretEntries;
+import io.waystation.management.monitoring.notification.Episode.Description;
+import io.waystation.spi.alarm.AlarmSubject;
+import io.waystation.spi.alarm.AlarmSubject.Kind;
 import io.waystation.spi.alarm.ReplicaAlarm;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
+import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** Who sees and acknowledges an alarm that a replica raises about an application. */
 final class AlarmOwnersTest {
     private static final Predicate<Resource> ORDERS = Resource.topic("orders")::equals;
+    private static final AlarmSubject BILLING = Kind.CONSUMER_GROUP.named("billing");
 
     @Test
     void theOwnerOfATopicSeesItsUnreadMessagesWithoutTheNamesOfOthers() {
@@ -30,8 +40,10 @@ final class AlarmOwnersTest {
                 raised(
                         "UNREAD_DELETED",
                         "billing",
-                        "5 in topic wages (consumer group billing), 2 in topic orders (consumer"
-                                + " group billing).");
+                        "billing lost messages of wages and orders",
+                        BILLING,
+                        topic("wages", 5),
+                        topic("orders", 2));
 
         assertTrue(shared.concerns(ORDERS));
         assertTrue(shared.concerns(Resource.group("billing")::equals));
@@ -51,30 +63,107 @@ final class AlarmOwnersTest {
     }
 
     @Test
-    void aSentenceShowsThatItNamesOnlyTheLargestBacklogs() {
-        Alarm alarm =
-                raised(
-                        "UNREAD_DELETED",
-                        "billing",
-                        "5 in topic orders (consumer group billing) and 3 smaller backlogs.");
+    void aSentenceNamesOnlyTheLargestBacklogsButEveryOwnerSeesItsOwn() {
+        AlarmSubject[] topics =
+                Stream.of("a", "b", "c", "d", "e", "orders")
+                        .map(name -> topic(name, 3))
+                        .toArray(AlarmSubject[]::new);
+        Alarm alarm = raised("UNREAD_DELETED", "", "", topics);
 
         String message = alarm.message(Locale.ENGLISH);
-        assertTrue(message.contains("of topic orders, ... were deleted"), message);
+        assertTrue(message.contains("of topic a, b, c, d, e, ... were deleted"), message);
+        assertEquals(
+                "主题 orders 在 Broker 组 g1 中有 3 条消息未被读取即被删除（消费组：-）",
+                alarm.restrictedTo(ORDERS).message(Locale.CHINESE));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "",
+                "Reworded.",
+                "7 in topic wages (consumer group payroll).",
+                "queue wages"
+            })
+    void theWordingOfNoAlarmDecidesWhoSeesIt(String wording) {
+        for (AlarmType type : AlarmCatalog.all()) {
+            for (String subject : List.of("", "orders", "queue orders")) {
+                List<Resource> seenBy = raised(type.name(), subject, wording, BILLING).resources();
+                assertEquals(
+                        raised(
+                                        type.name(),
+                                        subject,
+                                        "2 in topic orders (no consumer group)",
+                                        BILLING)
+                                .resources(),
+                        seenBy,
+                        type.name());
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "topic",
+                "queue",
+                "in",
+                "wages orders",
+                "topic orders",
+                "7 in topic orders (x)"
+            })
+    void aNameMayContainTheWordsOfASentence(String name) {
+        List<Resource> destination = List.of(Resource.destination(name));
+
+        assertEquals(destination, raised("JMS_EXPIRY_QUEUE_FULL", name, name).resources());
+        assertEquals(destination, raised("JMS_SLOW_SUBSCRIBER", "topic " + name, name).resources());
+        assertEquals(
+                destination,
+                Alarm.from(new Alarm.Cause("JMS_BACKLOG", "queue " + name), 1, 0, "").resources());
+        assertEquals(destination, raised("UNREAD_DELETED", "", name, topic(name, 1)).resources());
     }
 
     @Test
     void aSubjectNamesWhatItsTypeDeclares() {
-        assertTrue(
-                raised("UNREAD_EXPIRING", "", "7 in topic orders (no consumer group).")
-                        .concerns(ORDERS));
         assertTrue(raised("UNREAD_HIDDEN", "orders", "").concerns(ORDERS));
-        assertTrue(raised("JMS_SLOW_SUBSCRIBER", "topic orders", "").concerns(ORDERS));
-        assertTrue(
-                raised("UNREAD_EXPIRING", "%DLQ%billing", "")
-                        .concerns(Resource.group("billing")::equals));
-        assertFalse(
-                raised("DISK_PRESSURE", "orders", "7 in topic orders (no consumer group).")
-                        .concerns(ORDERS));
+        assertEquals(
+                List.of(Resource.group("orders")),
+                raised("FILTER_CHANGED", "orders", "").resources());
+        assertEquals(
+                List.of(Resource.group("billing")),
+                Alarm.from(new Alarm.Cause("TOPIC_DELAY", "billing@orders"), 1, 0, "").resources());
+        assertFalse(raised("DISK_PRESSURE", "orders", "", topic("orders", 7)).concerns(ORDERS));
+    }
+
+    @Test
+    void anAlarmKeepsItsOwnerIfANodeReportsForItsReplica() {
+        Alarm relayed =
+                Alarm.raisedBy("n1", new ReplicaAlarm("TOPIC_QUOTA_NEAR", "g1 orders", 1, ""), 0);
+
+        assertEquals(raised("TOPIC_QUOTA_NEAR", "orders", "").subjects(), relayed.subjects());
+    }
+
+    @Test
+    void anAlarmWhoseSubjectIsUnknownBelongsToTheCluster() throws IOException {
+        String text = "7 in topic orders (consumer group billing).";
+        String json =
+                """
+                {"kind":"UNREAD_DELETED","subject":"g1 billing","value":7,"message":"%s"}\
+                """
+                        .formatted(text);
+        Map<String, String> table = Map.of("waystation.alarm.UNREAD_DELETED.billing", "7 " + text);
+        List<Alarm> unknown =
+                List.of(
+                        Alarm.raisedBy(
+                                "n1", JsonMappers.LENIENT.readValue(json, ReplicaAlarm.class), 0),
+                        Alarm.raisedBy("g1@n1", ReplicaAlarm.listIn(table).getFirst(), 0),
+                        Alarm.from(
+                                new Description("UNREAD_DELETED", "g1@n1", "billing", 7, 0, text)),
+                        raised("OF_A_LATER_RELEASE", "orders", text, topic("orders", 7)),
+                        raised("JMS_SLOW_SUBSCRIBER", "temporary topic orders", text));
+
+        unknown.forEach(alarm ->
+                assertEquals(List.of(Resource.CLUSTER), alarm.resources(), alarm::toString));
     }
 
     @Test
@@ -124,8 +213,16 @@ final class AlarmOwnersTest {
         assertTrue(SecretEntries.holdsSecret(key, text));
     }
 
-    private static Alarm raised(String kind, String subject, String message) {
-        return Alarm.raisedBy("g1@n1", new ReplicaAlarm(kind, subject, 1, message), 0);
+    /** Returns an alarm as it arrives in a replica's runtime information. */
+    private static Alarm raised(
+            String kind, String subject, String message, AlarmSubject... subjects) {
+        Map<String, String> runtime = new HashMap<>();
+        new ReplicaAlarm(kind, subject, 1, message, List.of(subjects)).addTo(runtime);
+        return Alarm.raisedBy("g1@n1", ReplicaAlarm.listIn(runtime).getFirst(), 0);
+    }
+
+    private static AlarmSubject topic(String name, long messages) {
+        return new AlarmSubject(Kind.TOPIC, name, messages);
     }
 
     private static Acknowledgement acknowledgement(String user, Alarm.Cause cause) {

@@ -2,6 +2,8 @@ package io.waystation.management.monitoring.alert;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.waystation.management.Administrator;
+import io.waystation.management.Resource;
 import io.waystation.management.core.metadata.NodeMetadata;
 import io.waystation.management.core.state.Setting;
 import io.waystation.management.monitoring.alert.ClusterAlarm.State;
@@ -13,8 +15,11 @@ import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;
 import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -88,6 +93,33 @@ final class HandlingStoreTest {
 
         pauseAlarm(HandlingStore.ABSENCE_MS_MIN);
         assertEquals(State.NEW, quarantineOn("n1").state());
+    }
+
+    @Test
+    void anAcknowledgementOnOneQueuesPageLeavesOtherQueuesOpen() {
+        Map<Alarm.Cause, Long> found =
+                Map.of(
+                        new Alarm.Cause("JMS_BACKLOG", "queue orders"), 1L,
+                        new Alarm.Cause("JMS_BACKLOG", "queue wages"), 1L);
+        board.update(0, found);
+        board.update(1, found);
+        Administrator ann = new Administrator(new ArrayList<>(), "ann", "127.0.0.1");
+        AlarmActions actions = new AlarmActions(ann, board, store, InstantSource.system());
+        Alarms alarms = new Alarms(ann, board, metadata.store(), store);
+        Resource orders = Resource.destination("orders");
+        Supplier<List<State>> pages =
+                () ->
+                        Stream.of(orders, Resource.destination("wages"))
+                                .map(queue -> alarms.summaryOf(queue).getFirst().state())
+                                .toList();
+
+        actions.acknowledgeFor(orders, "JMS_BACKLOG", "");
+        assertEquals(List.of(State.ACKNOWLEDGED, State.NEW), pages.get());
+        assertEquals("JMS_BACKLOG orders", ann.audit().getLast().target());
+
+        actions.acknowledge("JMS_BACKLOG", "");
+        actions.unacknowledgeFor(orders, "JMS_BACKLOG");
+        assertEquals(List.of(State.NEW, State.ACKNOWLEDGED), pages.get());
     }
 
     private void pauseAlarm(long durationMs) {

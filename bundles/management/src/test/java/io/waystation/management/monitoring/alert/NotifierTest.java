@@ -16,6 +16,7 @@ import io.waystation.management.monitoring.notification.Origin;
 import io.waystation.management.monitoring.notification.OutboxCopies;
 import io.waystation.management.monitoring.notification.WebHookFormat;
 import io.waystation.spi.NodeId;
+import io.waystation.spi.alarm.AlarmSubject;
 import io.waystation.spi.alarm.ReplicaAlarm;
 import io.waystation.transport.TcpTransport;
 
@@ -478,7 +479,10 @@ final class NotifierTest {
                                 7,
                                 5,
                                 "PLUGIN_FAULT a.b",
-                                "The link is  down")),
+                                "The link is  down",
+                                List.of(
+                                        AlarmSubject.Kind.NODE.named("n2"),
+                                        AlarmSubject.Kind.BROKER_GROUP.named("g1")))),
                 node.board.list());
         node.check(Notifier.WARM_UP_CHECKS, Map.of());
         node.board.collect(7, Map.of());

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.waystation.management.core.connect.GroupReader;
 import io.waystation.management.core.connect.ReplicaFacts;
 import io.waystation.management.monitoring.alert.Alarm;
-import io.waystation.management.monitoring.alert.AlarmType;
 import io.waystation.management.monitoring.metrics.Measure;
 import io.waystation.management.monitoring.metrics.Series;
 
@@ -60,17 +59,7 @@ class MonitoringTest {
     @ValueSource(strings = {"DISK_STALLED", "THREAD_STALLED"})
     void isNotReadyWhileItsOwnNodeHasStalled(String alarm) {
         for (String node : List.of("n1", "n2")) {
-            alarms =
-                    List.of(
-                            new Alarm(
-                                    alarm,
-                                    AlarmType.Severity.ERROR,
-                                    "NODE",
-                                    node,
-                                    0,
-                                    NOW_MS,
-                                    "",
-                                    ""));
+            alarms = List.of(Alarm.from(new Alarm.Cause("NODE", node, alarm), 0, NOW_MS, ""));
             sample(NOW_MS, "g", "master", "n1,n2");
             assertEquals(
                     node.equals("n2"),

@@ -13,12 +13,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.waystation.controller.KeyValues;
 import io.waystation.internal.tls.CertificateIssuer;
 import io.waystation.internal.tls.Pem;
-import io.waystation.management.Action;
-import io.waystation.management.ActionContext;
+import io.waystation.management.Administrator;
 import io.waystation.management.Change;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
-import io.waystation.management.Resource;
 import io.waystation.management.TestReport;
 import io.waystation.management.core.metadata.NodeMetadata;
 import io.waystation.management.core.state.KeyValueCache;
@@ -34,8 +32,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Predicate;
-import java.util.function.Supplier;
 
 final class OidcConfigurationTest {
     private static final String ISSUER = "https://sso.example/realms/a";
@@ -46,40 +42,6 @@ final class OidcConfigurationTest {
     private NodeMetadata metadata;
     private KeyValueCache shared;
     private OidcConfiguration oidc;
-
-    private record Administrator(List<Change> audit, String user, String address)
-            implements ActionContext {
-        @Override
-        public ActionContext on(Resource... resources) {
-            return this;
-        }
-
-        @Override
-        public Predicate<Resource> permitted(Action action) {
-            return _ -> true;
-        }
-
-        @Override
-        public Predicate<Resource> bodies(Resource source, Change selection) {
-            return _ -> true;
-        }
-
-        @Override
-        public <T> T read(Action action, Supplier<T> work) {
-            return work.get();
-        }
-
-        @Override
-        public <T> T preview(Action action, Supplier<T> work) {
-            return work.get();
-        }
-
-        @Override
-        public <T> T apply(Action action, Change change, Supplier<T> work) {
-            audit.add(change);
-            return work.get();
-        }
-    }
 
     @BeforeEach
     void open(@TempDir Path directory) {

@@ -183,7 +183,7 @@ public abstract class DestinationView extends DetailView<DestinationView.Data> {
     @Override
     public final void show(Data data) {
         JmsDestination destination = data.destination;
-        alarms.show(data.alarms);
+        alarms.showOf(Resource.destination(name()), data.alarms);
         full.setVisible(isFull(destination));
         buttons.forEach((button, applies) -> button.setVisible(applies.test(destination)));
         depth.setText(Formats.number(destination.depth()));
