@@ -1,17 +1,10 @@
 package io.waystation.broker.group;
 
-import io.waystation.broker.group.batch.BatchPipeline;
 import io.waystation.broker.group.command.Completion;
 import io.waystation.broker.group.command.Refusal;
 import io.waystation.broker.group.feature.GroupFeature;
 import io.waystation.broker.group.lifecycle.ReplicaCallbacks;
 import io.waystation.broker.group.lifecycle.ReplicaLifecycle;
-import io.waystation.broker.group.lifecycle.StrategyEpochs;
-import io.waystation.broker.group.site.SiteGate;
-import io.waystation.broker.group.state.Applier;
-import io.waystation.broker.group.state.GroupState;
-import io.waystation.broker.group.state.Overlay;
-import io.waystation.internal.store.GroupStore;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.Term;
 import io.waystation.spi.WaystationException;
@@ -27,60 +20,44 @@ import java.util.function.Supplier;
  * records. Runs on the group's executor.
  */
 final class ReplicaDriver implements ReplicaCallbacks {
-    private final GroupStore store;
+    private final GroupCore core;
     private final GroupListeners listeners;
+    private final Supplier<GroupFeature> features;
     private final Consumer<Runnable> responseRunner;
-    private final Supplier<Parts> parts;
+    private final ArrivalNotifier arrivals = new ArrivalNotifier(this::arrived);
 
-    /** The components that are driven. */
-    record Parts(
-            GroupState state,
-            Overlay overlay,
-            Applier applier,
-            BatchPipeline pipeline,
-            ArrivalNotifier arrivals,
-            GroupFeature features,
-            ReplicaLifecycle lifecycle,
-            StrategyEpochs epochs,
-            SiteGate site) {}
-
-    /** Creates a driver. The parts are supplied later, because the lifecycle needs the driver. */
-    ReplicaDriver(GroupStore store, GroupListeners listeners, Supplier<Parts> parts) {
-        this.store = store;
-        this.listeners = listeners;
-        this.parts = parts;
+    /** Creates a driver. The core is not complete yet, because its lifecycle needs the driver. */
+    ReplicaDriver(GroupCore core, Supplier<GroupFeature> features) {
+        this.core = core;
+        this.features = features;
+        listeners = core.listeners;
         responseRunner = listeners.commits()::runResponses;
     }
 
     @Override
     public void startMastership(Replica master, Term term) {
-        parts.get()
-                .pipeline
-                .start(
-                        master,
-                        term,
-                        store.log().bounds().endPosition(),
-                        parts.get().state.lastTimeMs());
-        parts.get().features.start();
+        core.pipeline.start(
+                master, term, core.store.log().bounds().endPosition(), core.state.lastTimeMs());
+        features.get().start();
         listeners.role().onMaster(term);
     }
 
     @Override
     public void beginDrain() {
-        parts.get().pipeline.seal();
+        core.pipeline.seal();
     }
 
     @Override
     public boolean isIdle() {
-        return parts.get().pipeline.isIdle();
+        return core.pipeline.isIdle();
     }
 
     @Override
     public void endMastership(Refusal refusal) {
-        parts.get().overlay.clear();
-        parts.get().pipeline.stop(refusal);
-        parts.get().features.stop(refusal);
-        parts.get().lifecycle.alarms().ofMaster().clearAll();
+        core.overlay.clear();
+        core.pipeline.stop(refusal);
+        features.get().stop(refusal);
+        core.masterAlarms().clearAll();
         listeners.role().onNotMaster();
     }
 
@@ -91,23 +68,23 @@ final class ReplicaDriver implements ReplicaCallbacks {
 
     @Override
     public void committed(long index) {
-        applyCommitted(parts.get(), index);
+        applyCommitted(index);
     }
 
     @Override
     public void acknowledged(long position) {
-        parts.get().pipeline.acknowledged(position, responseRunner);
+        core.pipeline.acknowledged(position, responseRunner);
     }
 
     @Override
     public void failInFlight(Refusal refusal) {
-        parts.get().pipeline.failInFlight(refusal);
-        parts.get().features.refuseWaiting(refusal);
+        core.pipeline.failInFlight(refusal);
+        features.get().refuseWaiting(refusal);
     }
 
     @Override
     public long appliedIndex() {
-        return store.appliedIndex();
+        return core.store.appliedIndex();
     }
 
     @Override
@@ -117,10 +94,10 @@ final class ReplicaDriver implements ReplicaCallbacks {
 
     @Override
     public void endEpoch(ReplicationStrategy next, Completion completion) {
-        parts.get().features.refuseWaiting(parts.get().lifecycle.notMaster());
-        parts.get().epochs.writeBarrier(parts.get().pipeline, next);
-        parts.get().pipeline.complete(completion);
-        parts.get().pipeline.seal();
+        features.get().refuseWaiting(core.lifecycle.notMaster());
+        core.epochs.writeBarrier(core.pipeline, next);
+        core.pipeline.complete(completion);
+        core.pipeline.seal();
     }
 
     @Override
@@ -128,32 +105,37 @@ final class ReplicaDriver implements ReplicaCallbacks {
         listeners.role().onFailure(cause);
     }
 
-    private void applyCommitted(Parts group, long index) {
+    private void applyCommitted(long index) {
         try {
-            while (!group.lifecycle.isStopped()
-                    && !group.epochs.hasEnded()
-                    && group.applier.appliedIndex() < index
-                    && group.site.held().admit(group.applier.appliedIndex() + 1, index)) {
-                BatchRecord record = group.applier.applyNext();
+            while (!core.lifecycle.isStopped()
+                    && !core.epochs.hasEnded()
+                    && core.applier.appliedIndex() < index
+                    && core.site.held().admit(core.applier.appliedIndex() + 1, index)) {
+                BatchRecord record = core.applier.applyNext();
                 if (record != null) {
-                    applied(group, record);
+                    applied(record);
                 }
             }
-            group.features.applied();
+            features.get().applied();
         } catch (RuntimeException e) {
-            group.lifecycle.fail(
+            core.lifecycle.fail(
                     ReplicaLifecycle.asFailure(e, "a committed frame cannot be applied"));
         }
     }
 
-    private void applied(Parts group, BatchRecord record) {
-        group.overlay.applied(record.endPosition());
+    private void applied(BatchRecord record) {
+        core.overlay.applied(record.endPosition());
         // Publish topic changes before completing commands, so that a client that has created a
         // topic finds its route.
-        if (!group.state.topicsChanged().isEmpty() || !group.state.topicsDeleted().isEmpty()) {
-            listeners.topics().onTopics(group.state.topicsChanged(), group.state.topicsDeleted());
+        if (!core.state.topicsChanged().isEmpty() || !core.state.topicsDeleted().isEmpty()) {
+            listeners.topics().onTopics(core.state.topicsChanged(), core.state.topicsDeleted());
         }
-        long[] queues = group.pipeline.applied(record, responseRunner);
-        group.arrivals.notifyQueues(record, queues);
+        long[] queues = core.pipeline.applied(record, responseRunner);
+        arrivals.notifyQueues(record, queues);
+    }
+
+    private void arrived(long queue) {
+        listeners.commits().onArrival(queue);
+        features.get().arrived(queue);
     }
 }

@@ -5,26 +5,18 @@ import io.waystation.broker.group.command.Completion;
 import io.waystation.broker.group.command.Refusal;
 import io.waystation.broker.group.lifecycle.ReplicaCallbacks;
 import io.waystation.broker.group.lifecycle.ReplicaLifecycle;
-import io.waystation.broker.group.lifecycle.RoleListener;
 import io.waystation.broker.group.site.LocalWriters;
 import io.waystation.broker.group.site.SiteGate;
 import io.waystation.broker.group.site.SiteState;
 import io.waystation.broker.group.site.SyncEntry;
-import io.waystation.broker.group.state.GroupState;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.Term;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.WaystationException.Category;
-import io.waystation.spi.env.NodeEnvironment;
-import io.waystation.spi.env.SerialExecutor;
-import io.waystation.spi.log.MessageLog;
 import io.waystation.spi.replication.Replica;
 import io.waystation.spi.replication.ReplicationStrategy;
 
 import org.jspecify.annotations.Nullable;
-
-import java.util.function.Consumer;
-import java.util.function.LongPredicate;
 
 /**
  * Decorates the engine's {@link ReplicaCallbacks}, so that a master writes only while the {@link
@@ -33,40 +25,20 @@ import java.util.function.LongPredicate;
  */
 final class SiteGatedCallbacks implements ReplicaCallbacks {
     private final ReplicaCallbacks engine;
-    private final WritePath path;
+    private final GroupCore core;
     private final SiteGate gate;
 
-    /**
-     * The parts of the engine that the {@link SiteGate} uses: the group's state and log, its write
-     * path, the check for a full disk, the role listener and the failure handler.
-     */
-    record Parts(
-            GroupState state,
-            MessageLog log,
-            WritePath path,
-            LongPredicate isDiskFullFor,
-            RoleListener listener,
-            Consumer<WaystationException> failure) {}
-
-    /** The parts of the write path that the engine creates after these callbacks. */
-    interface WritePath {
-        BatchPipeline pipeline();
-
-        ReplicaLifecycle lifecycle();
-
-        boolean isHandingOver();
-    }
-
-    SiteGatedCallbacks(
-            ReplicaCallbacks engine,
-            Parts parts,
-            SiteState state,
-            NodeEnvironment environment,
-            SerialExecutor executor) {
+    /** Creates the gate. The core's write path does not exist yet, because it needs the gate. */
+    SiteGatedCallbacks(GroupCore core, ReplicaCallbacks engine) {
+        this.core = core;
         this.engine = engine;
-        this.path = parts.path;
-        this.gate =
-                new SiteGate(state, parts.log, environment, executor, new Writers(engine, parts));
+        gate =
+                new SiteGate(
+                        new SiteState(core.store),
+                        core.store.log(),
+                        core.environment,
+                        core.executor,
+                        new Writers(engine, core));
     }
 
     SiteGate gate() {
@@ -95,7 +67,7 @@ final class SiteGatedCallbacks implements ReplicaCallbacks {
     public void acknowledged(long position) {
         gate.enforce();
         if (gate.isSynchronous()) {
-            path.pipeline().awaitMirror(position);
+            core.pipeline.awaitMirror(position);
         } else {
             engine.acknowledged(position);
         }
@@ -140,7 +112,7 @@ final class SiteGatedCallbacks implements ReplicaCallbacks {
             throw new WaystationException(Category.RETRY, "Records wait for the mirror site");
         } else {
             // The barrier releases all records before it, so they must be confirmed first.
-            path.pipeline().completeAfterCommit(new DelayedBarrier(next, completion));
+            core.pipeline.completeAfterCommit(new DelayedBarrier(next, completion));
         }
     }
 
@@ -175,7 +147,7 @@ final class SiteGatedCallbacks implements ReplicaCallbacks {
         }
     }
 
-    private record Writers(ReplicaCallbacks engine, Parts parts) implements LocalWriters {
+    private record Writers(ReplicaCallbacks engine, GroupCore core) implements LocalWriters {
         @Override
         public void start(Replica replica, Term term) {
             engine.startMastership(replica, term);
@@ -194,8 +166,8 @@ final class SiteGatedCallbacks implements ReplicaCallbacks {
 
         @Override
         public @Nullable String write(SyncEntry entry) {
-            ReplicaLifecycle lifecycle = parts.path.lifecycle();
-            BatchPipeline pipeline = parts.path.pipeline();
+            ReplicaLifecycle lifecycle = core.lifecycle;
+            BatchPipeline pipeline = core.pipeline;
             if (lifecycle.acceptsCommands()) {
                 pipeline.seal();
             }
@@ -212,7 +184,7 @@ final class SiteGatedCallbacks implements ReplicaCallbacks {
 
         @Override
         public void awaitMirror(long position) {
-            parts.path.pipeline().awaitMirror(position);
+            core.pipeline.awaitMirror(position);
         }
 
         @Override
@@ -222,27 +194,27 @@ final class SiteGatedCallbacks implements ReplicaCallbacks {
 
         @Override
         public boolean isHandingOver() {
-            return parts.path.isHandingOver();
+            return core.replica.isHandingOver();
         }
 
         @Override
         public void siteChanged() {
-            parts.listener.onSiteChange();
+            core.listeners.role().onSiteChange();
         }
 
         @Override
         public void fail(WaystationException cause) {
-            parts.failure.accept(cause);
+            core.lifecycle.fail(cause);
         }
 
         @Override
         public boolean isDiskFullFor(long bytes) {
-            return parts.isDiskFullFor.test(bytes);
+            return core.disk.isFullFor(bytes);
         }
 
         @Override
         public long lastTimeMs() {
-            return parts.state.lastTimeMs();
+            return core.state.lastTimeMs();
         }
     }
 }

@@ -58,10 +58,11 @@
  * <h2>Adding a feature</h2>
  *
  * <p>Implement {@link io.waystation.broker.group.feature.GroupFeature} for start, stop, apply and
- * periodic work, and add the instance to the list in the engine's constructor. Give callers a small
- * command interface, and the host a listener in {@link io.waystation.broker.group.GroupListeners}.
- * A new entry kind also needs an encoding in {@code format} and a case in {@code GroupState},
- * because the log is also replayed without features.
+ * periodic work, and create the instance in {@code MetadataFeatures}, {@code MessageFeatures} or
+ * {@code TimedFeatures}, and add it to the engine's list. Give callers a small command interface,
+ * and the host a listener in {@link io.waystation.broker.group.GroupListeners}. A new entry kind
+ * also needs an encoding in {@code format} and a case in {@code GroupState}, because the log is
+ * also replayed without features.
  *
  * <p>The JMS service is not in the list. The host starts and stops it from its {@code
  * RoleListener}, in order with the client sessions and the routes.
