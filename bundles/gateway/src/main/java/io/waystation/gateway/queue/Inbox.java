@@ -25,7 +25,7 @@ final class Inbox {
 
     /** Runs a step after the earlier ones. */
     void add(Runnable step) {
-        if (!calls.isAbandoned()) {
+        if (!calls.departure.isAbandoned()) {
             waiting.add(step);
             proceed();
         }

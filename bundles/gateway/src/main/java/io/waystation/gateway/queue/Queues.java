@@ -1,6 +1,6 @@
 package io.waystation.gateway.queue;
 
-import io.waystation.gateway.queue.Calls.Presence;
+import io.waystation.gateway.queue.Departure.Presence;
 import io.waystation.gateway.session.MasterAccess;
 import io.waystation.gateway.session.Sessions;
 import io.waystation.spi.protocol.ProtocolException;
@@ -192,8 +192,8 @@ public final class Queues implements QueueConnection {
     @Override
     public CompletionStage<Void> finishSends() {
         CompletableFuture<Void> idle = new CompletableFuture<>();
-        calls.advanceTo(Presence.LEAVING);
-        calls.whenIdle(() -> idle.complete(null));
+        calls.departure.advanceTo(Presence.LEAVING);
+        calls.departure.whenIdle(() -> idle.complete(null));
         return idle;
     }
 
@@ -302,7 +302,8 @@ public final class Queues implements QueueConnection {
         if (closed == null) {
             CompletableFuture<Void> result = new CompletableFuture<>();
             closed = result;
-            calls.whenIdle(() -> calls.link.disconnect().thenRun(() -> result.complete(null)));
+            calls.departure.whenIdle(
+                    () -> calls.link.disconnect().thenRun(() -> result.complete(null)));
         }
         CompletableFuture<Void> result = closed;
         return calls.run("close", () -> result);
@@ -310,7 +311,7 @@ public final class Queues implements QueueConnection {
 
     /** Returns whether the client has said that it is leaving, or the node has for it. */
     public boolean isLeaving() {
-        return calls.hasReached(Presence.LEAVING);
+        return calls.departure.hasReached(Presence.LEAVING);
     }
 
     /** Returns whether {@link #close} has completed. */
@@ -325,8 +326,8 @@ public final class Queues implements QueueConnection {
 
     /** Notes that the client hears nothing more, although its frames may still be read. */
     public void noteGone() {
-        if (!calls.isAbandoned()) {
-            calls.advanceTo(Presence.GONE);
+        if (!calls.departure.isAbandoned()) {
+            calls.departure.advanceTo(Presence.GONE);
             inbox.clear();
             calls.link.after(OVERDUE_MS, this::releaseIfBlocked);
         }
@@ -337,7 +338,7 @@ public final class Queues implements QueueConnection {
      * own subscription or its unacknowledged messages may be what they wait for.
      */
     private void releaseIfBlocked() {
-        calls.advanceTo(Presence.OVERDUE);
+        calls.departure.advanceTo(Presence.OVERDUE);
         if (sequencer.hasBlockedSend()) {
             calls.link.disconnect();
         } else if (calls.link.isUsable()) {
@@ -352,7 +353,7 @@ public final class Queues implements QueueConnection {
     public CompletionStage<Void> abandon() {
         noteGone();
         abandoned.complete(null);
-        calls.whenIdle(() -> {
+        calls.departure.whenIdle(() -> {
             if (login.connectionId() == null) {
                 // Nobody can take over, so the master need not wait before it redelivers.
                 close();
@@ -363,7 +364,7 @@ public final class Queues implements QueueConnection {
         calls.link
                 .ended
                 .thenCompose(_ -> sequencer.whenSendsEnd())
-                .thenCompose(_ -> calls.dismissCourier())
+                .thenCompose(_ -> calls.courier.dismiss())
                 .thenRun(() -> finished.complete(null));
         return finished;
     }
@@ -372,7 +373,7 @@ public final class Queues implements QueueConnection {
      * Stores the sends that wait, whatever their limits are, and gives the rest up after a time.
      */
     public void stop(long limitMs) {
-        calls.advanceTo(Presence.LEAVING);
+        calls.departure.advanceTo(Presence.LEAVING);
         calls.noteStopping();
         calls.link.after(limitMs, this::giveUp);
         // Without sends, a master that does not respond must not delay the stop.
@@ -429,7 +430,7 @@ public final class Queues implements QueueConnection {
         @Override
         public void onLost(String reason) {
             isLost = true;
-            if (!calls.isAbandoned()) {
+            if (!calls.departure.isAbandoned()) {
                 listener.onLost(reason);
             }
         }

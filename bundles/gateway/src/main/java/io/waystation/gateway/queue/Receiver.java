@@ -168,7 +168,7 @@ final class Receiver implements QueueConsumer {
                                         item.find(JmsField.DESTINATION)));
         inbox.await(
                 message.whenComplete((decoded, thrown) -> {
-                    if (isClosed || calls.isAbandoned()) {
+                    if (isClosed || calls.departure.isAbandoned()) {
                         return;
                     }
                     if (thrown == null) {

@@ -1,6 +1,6 @@
 package io.waystation.gateway.queue;
 
-import io.waystation.gateway.queue.Calls.Presence;
+import io.waystation.gateway.queue.Departure.Presence;
 import io.waystation.spi.protocol.queue.QueueAddress;
 import io.waystation.spi.protocol.queue.QueueBody;
 import io.waystation.spi.protocol.queue.QueueConnection;
@@ -127,7 +127,7 @@ final class Send extends Step {
     /** Returns the link on which the send is made now. */
     HomeLink link() {
         return mustWait != null && (isSetAside || !calls.link.isUsable())
-                ? calls.courier()
+                ? calls.courier.link()
                 : calls.link;
     }
 
@@ -138,7 +138,7 @@ final class Send extends Step {
 
     /** Returns whether the send waits for room whatever the policy is. */
     boolean mustWait() {
-        return mustWait != null && (calls.isAbandoned() || mustWait.getAsBoolean());
+        return mustWait != null && (calls.departure.isAbandoned() || mustWait.getAsBoolean());
     }
 
     /** Returns the next request for this send alone. */
@@ -146,7 +146,9 @@ final class Send extends Step {
         hasWaited = mustWait();
         // Waiting could lose the send of a client that is leaving, and its own would never end.
         hasExceeded =
-                hasWaited && (calls.hasReached(Presence.LEAVING) || line.holdsBackConsumerOf(this));
+                hasWaited
+                        && (calls.departure.hasReached(Presence.LEAVING)
+                                || line.holdsBackConsumerOf(this));
         return line.newRequest
                 .get()
                 .with(JmsField.MESSAGES, envelopes)
@@ -164,11 +166,11 @@ final class Send extends Step {
         }
         boolean isBlocked =
                 Refusals.is(JmsError.BLOCKED, refusal)
-                        ? mustWait != null || !calls.hasReached(Presence.OVERDUE)
+                        ? mustWait != null || !calls.departure.hasReached(Presence.OVERDUE)
                         : Refusals.is(JmsError.FULL, refusal) && (hasWaited || mustWait());
         boolean isDeadlocked =
                 line.isStrict
-                        && !calls.isAbandoned()
+                        && !calls.departure.isAbandoned()
                         && (hasExceeded || !mustWait())
                         && line.holdsBackConsumerOf(this);
         return isBlocked && !isDeadlocked;

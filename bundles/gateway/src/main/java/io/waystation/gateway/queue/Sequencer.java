@@ -1,6 +1,6 @@
 package io.waystation.gateway.queue;
 
-import io.waystation.gateway.queue.Calls.Presence;
+import io.waystation.gateway.queue.Departure.Presence;
 import io.waystation.wire.jms.JmsField;
 import io.waystation.wire.jms.JmsFields;
 import io.waystation.wire.jms.JmsOperation;
@@ -52,7 +52,7 @@ final class Sequencer {
     }
 
     CompletableFuture<Void> add(Send send) {
-        calls.begin();
+        calls.departure.begin();
         unconfirmed.add(send);
         parking.admit(send);
         append(send);
@@ -60,7 +60,7 @@ final class Sequencer {
     }
 
     <T> CompletableFuture<T> add(DeferredCall<T> call) {
-        calls.begin();
+        calls.departure.begin();
         call.line.countWaiting(call, 1);
         append(call);
         if (!call.hasStarted()) {
@@ -137,7 +137,7 @@ final class Sequencer {
             busy.put(call.line, call);
             call.result.whenComplete((_, _) -> resume(List.of(call)));
         }
-        calls.end();
+        calls.departure.end();
     }
 
     private void start(Send first) {
@@ -187,7 +187,8 @@ final class Sequencer {
             send.attemptLink = link;
         }
         JmsFields request = sends.getFirst().line.newRequest.get();
-        if (calls.hasReached(Presence.LEAVING) && sends.stream().allMatch(Send::mustWait)) {
+        if (calls.departure.hasReached(Presence.LEAVING)
+                && sends.stream().allMatch(Send::mustWait)) {
             request.with(JmsField.MAY_EXCEED, true)
                     .with(JmsField.UNLIMITED, calls.cannotKeepSends() ? true : null);
         }
@@ -204,7 +205,7 @@ final class Sequencer {
 
     private CompletableFuture<?> store(Send send) {
         uploading = send;
-        return calls.repeat(
+        return calls.blocked.repeat(
                 waitedMs -> {
                     send.line.requireRunning();
                     HomeLink link = send.link();
@@ -263,7 +264,7 @@ final class Sequencer {
             send.line.noteFailure();
             send.stored.completeExceptionally(thrown);
         }
-        calls.end();
+        calls.departure.end();
     }
 
     private void resume(List<? extends Step> answered) {

@@ -59,7 +59,7 @@ final class Settlements {
 
     private Batch begin(Outcome outcome, String reason) {
         Batch batch = new Batch(outcome, reason);
-        calls.finishFirst(batch.committed);
+        calls.departure.finishFirst(batch.committed);
         calls.link.defer(() -> submit(batch));
         open = batch;
         return batch;

@@ -49,7 +49,7 @@ final class Temporaries {
     }
 
     void onPush(JmsFields item) {
-        if (!calls.isAbandoned()) {
+        if (!calls.departure.isAbandoned()) {
             listener.onTemporary(
                     Envelopes.address(item.get(JmsField.DESTINATION)), !item.is(JmsField.DELETED));
         }

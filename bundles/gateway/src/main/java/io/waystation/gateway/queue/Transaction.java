@@ -1,6 +1,6 @@
 package io.waystation.gateway.queue;
 
-import io.waystation.gateway.queue.Calls.Presence;
+import io.waystation.gateway.queue.Departure.Presence;
 import io.waystation.spi.protocol.ProtocolException;
 import io.waystation.spi.protocol.queue.QueueBranches;
 import io.waystation.spi.protocol.queue.QueueMessage;
@@ -81,7 +81,7 @@ final class Transaction implements QueueTransaction {
         send.encode(messages);
         if (send.uploads.isEmpty()
                 && held.bytes + send.bytes <= HELD_BYTES_MAX
-                && calls.hold(send.bytes)) {
+                && calls.held.hold(send.bytes)) {
             held.envelopes.addAll(send.envelopes);
             held.bytes += send.bytes;
             return CompletableFuture.completedFuture(null);
@@ -110,7 +110,7 @@ final class Transaction implements QueueTransaction {
     private Send takeHeld() {
         Send taken = held;
         held = new Send(line, calls, null, null);
-        calls.releaseHeld(taken.bytes);
+        calls.held.release(taken.bytes);
         return taken;
     }
 
@@ -152,7 +152,7 @@ final class Transaction implements QueueTransaction {
         return calls.run(
                 name,
                 () ->
-                        calls.finishFirst(
+                        calls.departure.finishFirst(
                                 staging.thenCompose(_ -> submit(operation, request))
                                         .thenAccept(_ -> {})
                                         .exceptionallyCompose(
@@ -162,13 +162,13 @@ final class Transaction implements QueueTransaction {
     private CompletableFuture<JmsFields> submit(JmsOperation operation, JmsFields request) {
         return failure != null
                 ? CompletableFuture.failedFuture(failure)
-                : calls.repeat(
+                : calls.blocked.repeat(
                         waitedMs ->
                                 calls.link.call(
                                         operation, request.with(JmsField.BLOCKED_MS, waitedMs)),
                         thrown ->
                                 Refusals.is(JmsError.BLOCKED, thrown)
-                                        && !calls.hasReached(Presence.OVERDUE));
+                                        && !calls.departure.hasReached(Presence.OVERDUE));
     }
 
     /** Makes sure of the rollback, and then fails. */
