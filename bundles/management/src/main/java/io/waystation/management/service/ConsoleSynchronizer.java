@@ -5,7 +5,9 @@ import io.waystation.internal.transport.NodeTransport;
 import io.waystation.management.core.audit.AuditExchange;
 import io.waystation.management.core.audit.AuditStore;
 import io.waystation.management.core.metadata.NodeMetadata;
+import io.waystation.management.core.rpc.NodeCalls;
 import io.waystation.management.core.state.KeyValueCache;
+import io.waystation.spi.NodeId;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -46,7 +48,7 @@ final class ConsoleSynchronizer implements AutoCloseable {
     private final DutyElection duty;
     private final AtomicBoolean isOfferScheduled = new AtomicBoolean();
 
-    /** The queue needs no limit of its own, because {@link AuditExchange} limits its tasks. */
+    /** The queue needs no limit of its own, because at most one offer and one exchange wait. */
     private final BackgroundExecutor executor =
             new BackgroundExecutor(
                     "consoles",
@@ -54,7 +56,8 @@ final class ConsoleSynchronizer implements AutoCloseable {
                     (_, e) -> LOG.error("Failed to synchronize console state", e));
 
     /** Opens this node's copy of the audit logs. */
-    ConsoleSynchronizer(NodeMetadata metadata, NodeTransport transport, DutyElection duty) {
+    ConsoleSynchronizer(
+            NodeMetadata metadata, NodeTransport transport, NodeCalls calls, DutyElection duty) {
         this.duty = duty;
         keyValues = metadata.store();
         audit =
@@ -62,7 +65,7 @@ final class ConsoleSynchronizer implements AutoCloseable {
                         metadata.database(),
                         transport.self().value(),
                         () -> AUDIT_RECORDS_MAX / Math.max(1, transport.nodes().size()));
-        exchange = new AuditExchange(transport, audit, executor::execute);
+        exchange = new AuditExchange(calls, audit);
         audit.onAppend(this::offerSoon);
     }
 
@@ -75,20 +78,16 @@ final class ConsoleSynchronizer implements AutoCloseable {
                 OFFER_DELAY_NS,
                 () -> {
                     isOfferScheduled.set(false);
-                    exchange.offer();
+                    offer();
                 });
+    }
+
+    private void offer() {
+        exchange.offer(duty.peers().stream().map(NodeId::value).toList());
     }
 
     AuditStore audit() {
         return audit;
-    }
-
-    /**
-     * Returns whether this node is currently elected to run the cluster's singleton tasks, such as
-     * sending notifications.
-     */
-    boolean isOnDuty() {
-        return exchange.peers().stream().noneMatch(duty::yieldsTo);
     }
 
     /**
@@ -103,15 +102,15 @@ final class ConsoleSynchronizer implements AutoCloseable {
                 Duration.ZERO,
                 EXCHANGE_INTERVAL,
                 () -> {
-                    exchange.offer();
+                    offer();
                     afterExchange.run();
                 });
     }
 
     @Override
     public void close() {
-        exchange.close();
         duty.close();
+        exchange.close();
         if (!executor.abort(CLOSE_TIMEOUT)) {
             LOG.warn("A controller request is still in flight at shutdown");
         }

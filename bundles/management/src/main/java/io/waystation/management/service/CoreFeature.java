@@ -118,8 +118,9 @@ final class CoreFeature implements ManagementFeature {
                         new DutyElection(
                                 transport, node.get(LocalNode.class).roles().contains("console")));
         ConsoleSynchronizer consoles =
-                new ConsoleSynchronizer(node.get(NodeMetadata.class), transport, duty);
-        node.add(Duty.class, consoles::isOnDuty);
+                new ConsoleSynchronizer(
+                        node.get(NodeMetadata.class), transport, node.get(NodeCalls.class), duty);
+        node.add(Duty.class, duty::isOnDuty);
         node.onStarted(() -> consoles.start(node::poll));
         node.onStop(consoles::close);
         return consoles;

@@ -24,6 +24,12 @@ final class DutyElection implements ChannelListener, AutoCloseable {
     private final boolean hasConsole;
 
     /**
+     * Open on every node whose management service runs, which a node call would start. Release
+     * 1.2.0 elects among the nodes on the channel of this name, and its messages there are ignored.
+     */
+    private final NodeChannel running;
+
+    /**
      * A channel that carries no messages and is used only to classify peers. Nodes with a console
      * and nodes without one open different channels, so a peer that is connected here is of the
      * same kind as this node.
@@ -36,6 +42,16 @@ final class DutyElection implements ChannelListener, AutoCloseable {
         this.transport = transport;
         this.hasConsole = hasConsole;
         sameKind = transport.open(hasConsole ? "duty-console" : "duty-api", this);
+        running = transport.open("audit", this);
+    }
+
+    /** Returns the other nodes whose management service is connected. */
+    List<NodeId> peers() {
+        return transport.nodes().stream().filter(running::isConnected).toList();
+    }
+
+    boolean isOnDuty() {
+        return peers().stream().noneMatch(this::yieldsTo);
     }
 
     /** Learns from the alarms of all nodes which of them cannot decrypt the stored secrets. */
@@ -51,11 +67,8 @@ final class DutyElection implements ChannelListener, AutoCloseable {
         return alarm.kind().equals(NodeSecrets.LOCKED_ALARM);
     }
 
-    /**
-     * Returns whether another node takes precedence over this one in the election. Call it only for
-     * a node whose management service is connected.
-     */
-    boolean yieldsTo(NodeId node) {
+    /** Returns whether a peer takes precedence over this node in the election. */
+    private boolean yieldsTo(NodeId node) {
         Set<String> locked = lockedNodes;
         boolean isLocked = locked.contains(transport.self().value());
         if (isLocked != locked.contains(node.value())) {
@@ -72,6 +85,7 @@ final class DutyElection implements ChannelListener, AutoCloseable {
 
     @Override
     public void close() {
+        running.close();
         sameKind.close();
     }
 }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.waystation.management.core.audit.AuditEntry;
 import io.waystation.management.core.audit.AuditStore;
 import io.waystation.management.core.metadata.NodeMetadata;
+import io.waystation.management.core.rpc.NodeCalls;
 import io.waystation.spi.NodeId;
 import io.waystation.transport.TcpTransport;
 
@@ -30,9 +31,10 @@ final class ConsoleSynchronizerTest {
             int nodes, long firstKept, @TempDir Path data) throws Exception {
         try (TcpTransport transport = start(nodes);
                 NodeMetadata metadata = NodeMetadata.standalone(data);
+                NodeCalls calls = new NodeCalls(transport, true, () -> {});
                 ConsoleSynchronizer consoles =
                         new ConsoleSynchronizer(
-                                metadata, transport, new DutyElection(transport, true))) {
+                                metadata, transport, calls, new DutyElection(transport, true))) {
             AuditStore audit = consoles.audit();
             audit.append(ENTRY);
             audit.append(ENTRY);

@@ -247,11 +247,15 @@ final class LimitedRolesApiTest {
             assertEquals(0, reader.get("/messages/orders/" + id).size());
             assertEquals(0, reader.get("/traces/orders", Map.of("id", id)).path("messages").size());
         }
-        for (String path : List.of("/traces/orders", "/topics/orders/groups")) {
-            assertTrue(admin.get(path, Map.of("key", "orders")).toString().contains("wages"), path);
-            assertFalse(
-                    reader.get(path, Map.of("key", "orders")).toString().contains("wages"), path);
-        }
+        Map.of(
+                        "/traces/orders",
+                        Map.of("key", "orders"),
+                        "/topics/orders/groups",
+                        Map.<String, String>of())
+                .forEach((path, query) -> {
+                    assertTrue(admin.get(path, query).toString().contains("wages"), path);
+                    assertFalse(reader.get(path, query).toString().contains("wages"), path);
+                });
         assertRefused(
                 "name wages",
                 () -> reader.get("/groups/orders/reset", Map.of("topic", "wages", "to", "start")));

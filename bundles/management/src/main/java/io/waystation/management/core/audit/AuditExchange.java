@@ -1,166 +1,119 @@
 package io.waystation.management.core.audit;
 
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
-
-import io.waystation.internal.transport.ChannelListener;
-import io.waystation.internal.transport.NodeChannel;
-import io.waystation.internal.transport.NodeTransport;
+import io.waystation.internal.env.BackgroundExecutor;
 import io.waystation.management.ManagementException;
-import io.waystation.management.core.state.JsonMappers;
-import io.waystation.spi.NodeId;
+import io.waystation.management.core.rpc.NodeCall;
+import io.waystation.management.core.rpc.NodeCalls;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import java.io.ByteArrayOutputStream;
-import java.io.IOException;
-import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
-import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Replicates audit logs between nodes. Each node advertises the last record number of its own log;
- * a peer that is behind requests records from a given number and receives one page. Thread-safe;
- * incoming messages are processed on the given executor.
+ * Replicates audit logs between nodes. Each node offers the last record number of its own log, and
+ * a peer that is behind reads the missing records from it. No request carries a record, so both
+ * calls work without a cluster secret. Thread-safe.
  */
-public final class AuditExchange implements ChannelListener, AutoCloseable {
-
+public final class AuditExchange implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(AuditExchange.class);
-    private static final String CHANNEL = "audit";
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+    private static final NodeCall<Position, String> OFFER =
+            new NodeCall<>("audit.offer", Position.class, String.class, TIMEOUT).readOnly();
+
+    /** The request is the last record that the caller has. */
+    static final NodeCall<Position, Page> READ =
+            new NodeCall<>("audit.read", Position.class, Page.class, TIMEOUT).readOnly();
 
     /**
-     * Maximum number of audit records per message. In the worst case (maximum-length fields, three
-     * bytes per character) such a message takes 9 MiB.
+     * Maximum number of audit records per page. In the worst case (maximum-length fields, three
+     * bytes per character) such a page takes 9 MiB.
      */
     private static final int PAGE = 100;
 
-    /**
-     * Maximum number of queued incoming messages. Further ones are dropped, which is safe because
-     * each node periodically advertises its log again.
-     */
-    private static final int QUEUED_MAX = 16;
+    /** Further offers are dropped, which is safe because each node repeats its offer. */
+    private static final int OFFERS_MAX = 64;
 
-    private final NodeTransport transport;
+    record Position(String log, long number) {}
+
+    /** Consecutive records, and the {@link ResultCodes} of each. */
+    record Page(List<AuditRecord> records, List<String> codes) {}
+
+    private final NodeCalls calls;
     private final AuditStore store;
-    private final Executor executor;
-    private final NodeChannel channel;
-    private final AtomicInteger queued = new AtomicInteger();
-    private volatile boolean isClosed;
+    private final BackgroundExecutor copier =
+            new BackgroundExecutor(
+                    "audit-copies",
+                    OFFERS_MAX,
+                    (_, e) -> LOG.error("Failed to copy an audit log", e));
 
-    /**
-     * A message of the audit log exchange. It is either an offer, which advertises the sender's
-     * log, or a request for records. The {@link ResultCodes} of its records follow it as JSON
-     * strings.
-     *
-     * @param number in an offer, the sequence number of the log's last record; in a request, the
-     *     sequence number of the first requested record
-     * @param isWanted whether the message is a request
-     * @param records the requested records if this offer responds to a request; otherwise empty
-     */
-    record Message(String log, long number, boolean isWanted, List<AuditRecord> records) {}
-
-    public AuditExchange(NodeTransport transport, AuditStore store, Executor executor) {
-        this.transport = transport;
+    public AuditExchange(NodeCalls calls, AuditStore store) {
+        this.calls = calls;
         this.store = store;
-        this.executor = executor;
-        channel = transport.open(CHANNEL, this);
+        calls.serve(READ, this::read);
+        calls.serve(
+                OFFER,
+                offered -> {
+                    copier.execute(() -> copy(offered));
+                    return "";
+                });
     }
 
-    /** Advertises this node's log to all connected nodes. Must be called periodically. */
-    public void offer() {
-        store.last(store.own())
-                .ifPresent(last ->
-                        transport.nodes().stream()
-                                .filter(channel::isConnected)
-                                .forEach(node -> offer(node, last.number(), List.of())));
+    /** Offers this node's log without waiting for the nodes. Must be called periodically. */
+    public void offer(List<String> nodes) {
+        if (!nodes.isEmpty()) {
+            Position own = last(store.own());
+            Thread.startVirtualThread(() -> calls.callAll(nodes, OFFER, own));
+        }
     }
 
-    private void offer(NodeId to, long last, List<AuditRecord> records) {
-        send(to, new Message(store.own(), last, false, records));
+    private Position last(String log) {
+        return new Position(log, store.last(log).map(AuditRecord::number).orElse(0L));
     }
 
-    /** Returns the other nodes whose management service is connected. */
-    public List<NodeId> peers() {
-        return transport.nodes().stream().filter(channel::isConnected).toList();
+    private Page read(Position copied) {
+        List<AuditRecord> records = store.ownFrom(copied.number + 1, PAGE);
+        return new Page(records, records.stream().map(store.codes()::of).toList());
     }
 
-    @Override
-    public void received(NodeId from, ByteBuffer message) {
-        if (queued.incrementAndGet() > QUEUED_MAX) {
-            queued.decrementAndGet();
+    /** Copies one page. The next waits its turn, so that a long log does not delay the others. */
+    private void copy(Position offered) {
+        Position copied = last(offered.log);
+        if (copied.number >= offered.number) {
             return;
         }
-        byte[] bytes = new byte[message.remaining()];
-        message.get(bytes);
-        executor.execute(() -> {
-            queued.decrementAndGet();
-            if (!isClosed) {
-                handle(from, bytes);
-            }
-        });
-    }
-
-    private void handle(NodeId from, byte[] bytes) {
-        try (JsonParser in = JsonMappers.STRICT.createParser(bytes)) {
-            Message message = in.readValueAs(Message.class);
-            if (message.isWanted()) {
-                long last = store.last(store.own()).map(AuditRecord::number).orElse(0L);
-                offer(from, last, store.ownFrom(message.number(), PAGE));
-            } else {
-                handleOffer(from, message, in);
-            }
-        } catch (IOException | ManagementException e) {
-            LOG.warn("Failed to copy the audit log of node {}: {}", from, e.getMessage());
-        }
-    }
-
-    private void handleOffer(NodeId from, Message offered, JsonParser codes) throws IOException {
-        boolean isOfSender =
-                offered.log().startsWith(from + "#")
-                        && offered.records().stream().allMatch(r -> r.log().equals(offered.log()));
-        if (!isOfSender) {
-            LOG.warn("Node {} offers the audit log {}, which is not its own", from, offered.log());
-            return;
-        }
-        if (!offered.records().isEmpty()) {
-            store.copy(offered.records());
-            for (AuditRecord record : offered.records()) {
-                store.codes().put(record, Objects.requireNonNullElse(codes.nextTextValue(), ""));
-            }
-        }
-        long lastCopied = store.last(offered.log()).map(AuditRecord::number).orElse(0L);
-        if (lastCopied < offered.number()) {
-            send(from, new Message(offered.log(), lastCopied + 1, true, List.of()));
-        }
-    }
-
-    private void send(NodeId to, Message message) {
+        // Only its writer is asked for a log, whose name starts with the writer's.
+        String node = offered.log.split("#", 2)[0];
         try {
-            ByteArrayOutputStream out = new ByteArrayOutputStream();
-            out.writeBytes(JsonMappers.STRICT.writeValueAsBytes(message));
-            for (AuditRecord record : message.records()) {
-                out.writeBytes(JsonMappers.STRICT.writeValueAsBytes(store.codes().of(record)));
+            Page page = calls.call(node, READ, copied);
+            if (!page.records.stream().allMatch(record -> record.log().equals(offered.log))) {
+                LOG.warn(
+                        "Node {} sent records that are not of its audit log {}", node, offered.log);
+            } else if (!page.records.isEmpty()) {
+                save(page);
+                copier.execute(() -> copy(offered));
             }
-            // If the send fails, the next periodic offer restarts the exchange.
-            boolean _ = channel.send(to, ByteBuffer.wrap(out.toByteArray()));
-        } catch (JsonProcessingException e) {
-            throw new IllegalStateException(e);
+        } catch (ManagementException e) {
+            LOG.warn("Failed to copy the audit log of node {}: {}", node, e.getMessage());
         }
     }
 
-    @Override
-    public void disconnected(NodeId peer) {
-        // There is no per-peer state to clear. After reconnecting, the peer requests the records
-        // that it lacks.
+    private void save(Page page) {
+        store.copy(page.records);
+        for (int i = 0; i < page.records.size(); i++) {
+            store.codes().put(page.records.get(i), page.codes.get(i));
+        }
     }
 
-    /** Closes the channel and discards the messages that are still queued. */
+    /** Stops serving, and discards the offers that are still queued. */
     @Override
     public void close() {
-        isClosed = true;
-        channel.close();
+        calls.stopServing(OFFER);
+        calls.stopServing(READ);
+        if (!copier.abort(TIMEOUT)) {
+            LOG.warn("An audit log is still being copied at shutdown");
+        }
     }
 }

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.waystation.management.core.metadata.NodeMetadata;
+import io.waystation.management.core.rpc.NodeCalls;
 import io.waystation.management.core.state.H2Database;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.text.Text;
@@ -17,21 +18,23 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
-/** Tests the replication of audit logs between two nodes over a real connection. */
+/**
+ * Tests the replication of audit logs between two nodes over a real connection, without a cluster
+ * secret.
+ */
 final class AuditExchangeTest {
     private static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(60);
     private static final int RECORDS = 250;
 
     /** One node's transport, audit store and exchange. */
     private static final class Peer implements AutoCloseable {
-        private final ExecutorService executor = Executors.newSingleThreadExecutor();
+        private final NodeCalls calls;
         private final TcpTransport transport;
         private final H2Database database;
         private final AuditStore store;
@@ -49,10 +52,11 @@ final class AuditExchangeTest {
                             new NodeId(name),
                             nodes,
                             new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
-                            "known to both");
+                            "");
             database = NodeMetadata.openDatabase(directory.resolve(name));
             store = new AuditStore(database, name, () -> 1_000);
-            exchange = new AuditExchange(transport, store, executor);
+            calls = new NodeCalls(transport, false, () -> {});
+            exchange = new AuditExchange(calls, store);
         }
 
         void append(int records) {
@@ -64,7 +68,7 @@ final class AuditExchangeTest {
         @Override
         public void close() {
             exchange.close();
-            executor.close();
+            calls.close();
             transport.close();
             database.close();
         }
@@ -91,7 +95,6 @@ final class AuditExchangeTest {
             await(() -> first.store.codes().of(refused).equals(refusal.codes()), first, second);
             await(() -> last(second, first) == RECORDS && last(first, second) == 1, first, second);
             assertEquals(Optional.empty(), AuditLog.firstBroken(second.store));
-            assertEquals(List.of(new NodeId("n2")), first.exchange.peers());
 
             boolean _ =
                     first.database.update(
@@ -111,6 +114,45 @@ final class AuditExchangeTest {
         }
     }
 
+    @Test
+    void oneOfferCopiesEveryPage(@TempDir Path directory) {
+        try (Peer second = new Peer(directory, "n2", 1);
+                Peer first = new Peer(directory, "n1", second.transport.port())) {
+            first.append(RECORDS);
+            await(() -> first.calls.isReachable("n2") && second.calls.isReachable("n1"));
+
+            first.exchange.offer(List.of("n2"));
+
+            await(() -> last(second, first) == RECORDS);
+        }
+    }
+
+    @Test
+    void aNodeCannotAddToTheLogOfAnother(@TempDir Path directory) {
+        try (Peer second = new Peer(directory, "n2", 1);
+                Peer first = new Peer(directory, "n1", second.transport.port())) {
+            first.append(1);
+            AuditRecord forged =
+                    AuditRecord.chained(
+                            second.store.own(),
+                            1,
+                            new AuditEntry(1, "eve", "here", "ACTION", "t", "", "", "done"),
+                            "");
+            AtomicInteger reads = new AtomicInteger();
+            first.calls.serve(
+                    AuditExchange.READ,
+                    _ -> {
+                        reads.incrementAndGet();
+                        return new AuditExchange.Page(List.of(forged), List.of(""));
+                    });
+
+            // The second read shows that the first page has been handled.
+            await(() -> reads.get() >= 2, first);
+
+            assertEquals(0, last(second, second));
+        }
+    }
+
     /**
      * Returns how far peer {@code at} has copied the audit log of peer {@code of}, as the number of
      * the last copied record.
@@ -123,7 +165,7 @@ final class AuditExchangeTest {
         long startNs = System.nanoTime();
         while (!condition.getAsBoolean()) {
             assertTrue(System.nanoTime() - startNs < TIMEOUT_NS, "the logs are not exchanged");
-            Stream.of(peers).forEach(peer -> peer.exchange.offer());
+            Stream.of(peers).forEach(peer -> peer.exchange.offer(peer.calls.reachablePeers()));
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20));
         }
     }
