@@ -36,9 +36,6 @@ final class Send extends Step {
     /** The size of the envelopes. */
     long bytes;
 
-    /** Whether a batch with this send was refused, so that it needs an outcome of its own. */
-    boolean isAlone;
-
     /** The link of the attempt that is in flight; null between attempts. */
     @Nullable HomeLink attemptLink;
 
@@ -121,7 +118,7 @@ final class Send extends Step {
     }
 
     boolean canJoinBatch() {
-        return token == null && uploads.isEmpty() && !isAlone && !line.isStopped();
+        return token == null && uploads.isEmpty() && !line.isStopped();
     }
 
     /** Returns the link on which the send is made now. */

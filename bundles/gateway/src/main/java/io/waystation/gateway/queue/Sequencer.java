@@ -21,8 +21,9 @@ import java.util.concurrent.CompletableFuture;
 /**
  * Submits the steps of several {@link SendLine}s to the master, in the order in which they were
  * added. A line has one request in flight, and the sends that arrive meanwhile form a batch. If the
- * master refuses that, they are repeated singly, so that each gets its own outcome. Only a line
- * whose request is blocked is passed by the others.
+ * master refuses that, they are repeated in batches that grow again from one send, so that only a
+ * single send is ever refused for good. Only a line whose request is blocked is passed by the
+ * others.
  */
 @SuppressWarnings({"FutureReturnValueIgnored", "ReferenceEquality"})
 final class Sequencer {
@@ -42,6 +43,9 @@ final class Sequencer {
 
     /** The send whose body is being uploaded. Nothing follows it before it is submitted. */
     private @Nullable Send uploading;
+
+    /** Doubles with each stored request. One request for each send could outlast a node's stop. */
+    private int batchSendsMax = BATCH_BYTES_MAX;
 
     private long lastNumber;
     private boolean isDispatching;
@@ -144,8 +148,12 @@ final class Sequencer {
         List<Send> sends = takeBatch(first);
         CompletableFuture<?> outcome = sends.size() == 1 ? store(first) : storeBatch(sends);
         outcome.whenComplete((_, thrown) -> {
+            if (thrown == null) {
+                batchSendsMax = Math.min(2 * batchSendsMax, BATCH_BYTES_MAX);
+            }
             if (thrown != null && sends.size() > 1) {
-                sends.forEach(this::repeatAlone);
+                batchSendsMax = 1;
+                sends.forEach(this::repeat);
             } else {
                 sends.forEach(send -> finish(send, thrown));
             }
@@ -159,7 +167,7 @@ final class Sequencer {
         List<Step> passed = new ArrayList<>();
         busy.put(first.line, first);
         long bytes = first.bytes;
-        while (first.canJoinBatch() && !ready.isEmpty()) {
+        while (first.canJoinBatch() && sends.size() < batchSendsMax && !ready.isEmpty()) {
             Step next = ready.first().steps.element();
             if (next instanceof DeferredCall<?> call && call.isAcknowledgement) {
                 passed.add(takeFirst());
@@ -196,8 +204,7 @@ final class Sequencer {
                 request.with(JmsField.MESSAGES, envelopes).with(JmsField.BATCH, true));
     }
 
-    private void repeatAlone(Send send) {
-        send.isAlone = true;
+    private void repeat(Send send) {
         send.attemptLink = null;
         putBack(send);
     }

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import io.waystation.drill.cluster.TcpRelay;
 import io.waystation.jmstests.protocols.StompClient;
 import io.waystation.system.drill.QueuePlugins;
+import io.waystation.system.drill.SlowFsyncs;
 import io.waystation.system.drill.TestCluster;
 
 import jakarta.jms.Connection;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -78,24 +80,42 @@ class DepartureTest extends BackPressureFixture {
     @Test
     void aStopStoresTheSendsThatWaitForRoomOrForARateLimit() throws Exception {
         try (Nodes own = new Nodes(new QueuePlugins(TestCluster.standalone(WARM, Map.of())))) {
-            own.limit(queue, 1, 0);
-            own.api.put(
-                    "/quotas",
-                    Map.of("kind", "SEND", "name", "*", "topic", other, "messagesPerSecond", 1));
-            Connection connection = closeLater(own.connect("openwire"));
-            Sender.on(connection, Style.OPENWIRE_NON_PERSISTENT, queue)
-                    .send(numbers(BEYOND_THE_EXCESS), 0);
-            Sender.on(connection, Style.OPENWIRE_NON_PERSISTENT, other).send(numbers(1_000), KB);
-            // Another session passes the two that wait.
-            promptly(() -> Sender.on(connection, Style.OPENWIRE, name).sendText("read"));
-
-            TestCluster cluster = own.plugins.cluster();
-            cluster.cluster().stop("n1");
-            cluster.cluster().restart("n1", TestCluster.LIMIT);
-
-            assertEquals(BEYOND_THE_EXCESS, depth(cluster, queue));
-            assertEquals(1_000, depth(cluster, other));
+            checkStop(own);
         }
+    }
+
+    /** With one commit for each send of a refused batch, this stop would take about a minute. */
+    @Test
+    @Tag("full")
+    @Tag("jms")
+    void aStopStoresThemOnASlowDiskToo() throws Exception {
+        SlowFsyncs.requireTools();
+        try (Nodes own = new Nodes(new QueuePlugins(TestCluster.standalone(PROCESS, Map.of())));
+                var _ =
+                        new SlowFsyncs(
+                                own.plugins.cluster(), List.of("n1"), Duration.ofMillis(20))) {
+            checkStop(own);
+        }
+    }
+
+    private void checkStop(Nodes own) throws Exception {
+        own.limit(queue, 1, 0);
+        own.api.put(
+                "/quotas",
+                Map.of("kind", "SEND", "name", "*", "topic", other, "messagesPerSecond", 1));
+        Connection connection = closeLater(own.connect("openwire"));
+        Sender.on(connection, Style.OPENWIRE_NON_PERSISTENT, queue)
+                .send(numbers(BEYOND_THE_EXCESS), 0);
+        Sender.on(connection, Style.OPENWIRE_NON_PERSISTENT, other).send(numbers(1_000), KB);
+        // Another session passes the two that wait.
+        promptly(() -> Sender.on(connection, Style.OPENWIRE, name).sendText("read"));
+
+        TestCluster cluster = own.plugins.cluster();
+        cluster.cluster().stop("n1");
+        cluster.cluster().restart("n1", TestCluster.LIMIT);
+
+        assertEquals(BEYOND_THE_EXCESS, depth(cluster, queue));
+        assertEquals(1_000, depth(cluster, other));
     }
 
     @Test

@@ -16,6 +16,7 @@ import io.waystation.system.client.Producer;
 import io.waystation.system.client.ProducerOptions;
 import io.waystation.system.client.RocketClient;
 import io.waystation.system.drill.AcknowledgedMessages;
+import io.waystation.system.drill.SlowFsyncs;
 import io.waystation.system.drill.TestCluster;
 
 import org.junit.jupiter.api.Tag;

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.waystation.system.drill.AcknowledgedMessages;
+import io.waystation.system.drill.SlowFsyncs;
 import io.waystation.system.drill.TestCluster;
 import io.waystation.system.server.CommandLine.Outcome;
 

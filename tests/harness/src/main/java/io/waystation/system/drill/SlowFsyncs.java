@@ -1,6 +1,5 @@
-package io.waystation.system.recovery;
+package io.waystation.system.drill;
 
-import io.waystation.system.drill.TestCluster;
 import io.waystation.system.server.Prerequisites;
 
 import java.io.IOException;
@@ -11,12 +10,12 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Delays every fsync of some nodes' processes with {@code strace}, until it is closed. */
-final class SlowFsyncs implements AutoCloseable {
+public final class SlowFsyncs implements AutoCloseable {
     private static final String CALLS = "fsync,fdatasync,msync";
 
     private final List<Process> tracers = new ArrayList<>();
 
-    SlowFsyncs(TestCluster nodes, List<String> slow, Duration delay) throws IOException {
+    public SlowFsyncs(TestCluster nodes, List<String> slow, Duration delay) throws IOException {
         for (var node : nodes.cluster().status().nodes()) {
             if (slow.contains(node.node())) {
                 tracers.add(
@@ -38,7 +37,7 @@ final class SlowFsyncs implements AutoCloseable {
         }
     }
 
-    static void requireTools() {
+    public static void requireTools() {
         Prerequisites.require(
                 Files.isExecutable(Path.of("/usr/bin/strace"))
                         && System.getProperty("user.name").equals("root"),
