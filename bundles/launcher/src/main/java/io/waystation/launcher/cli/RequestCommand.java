@@ -3,33 +3,33 @@ package io.waystation.launcher.cli;
 import com.fasterxml.jackson.databind.JsonNode;
 
 import io.waystation.apiclient.ApiClient;
+import io.waystation.launcher.node.StoredBackups;
 
-import org.jspecify.annotations.Nullable;
-
-import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
-
-import java.lang.reflect.Field;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.StringJoiner;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Base class of commands that forward their arguments to the route that their {@link Request}
  * names. Not thread-safe.
  *
- * <p>Each option and parameter is sent under the name of its Java field, unless it is null: as a
- * variable of the path, or else in the query (GET, DELETE) or the JSON body. A mixin is sent only
- * as a variable of the path. The option {@code --dry-run} only changes the method to GET.
+ * <p>Each of the {@link Arguments} is sent under the name of its Java field, unless it is null: as
+ * a variable of the path, or else in the query (GET, DELETE) or the JSON body. A mixin that is
+ * named like a variable of the path is sent as its {@code toString} instead. The {@link Request}
+ * says what {@code --dry-run} and {@code --yes} do.
  */
 public abstract class RequestCommand extends ConsoleCommand {
     /** The values that every web server and proxy accepts as a segment of a path. */
     private static final Pattern PLAIN = Pattern.compile("\\w[\\w.,-]*");
+
+    private static final Pattern VARIABLE = Pattern.compile("\\{(\\w+)}");
 
     private final Request request = Objects.requireNonNull(getClass().getAnnotation(Request.class));
 
@@ -38,57 +38,111 @@ public abstract class RequestCommand extends ConsoleCommand {
         show(send(client));
     }
 
-    /** Returns the fields whose values are sent. */
-    public final List<Field> arguments() {
-        return fields().filter(field ->
-                        isInPath(field)
-                                || field.isAnnotationPresent(Parameters.class)
-                                || field.isAnnotationPresent(Option.class))
-                .filter(field ->
-                        !isDryRun(field) && !List.of(request.unsent()).contains(field.getName()))
-                .toList();
+    /** Returns the method and path that the current arguments select. */
+    public final String route() {
+        if (!isPreview() || !request.dryRun().isEmpty()) {
+            return request.route();
+        }
+        return request.previewRoute().isEmpty()
+                ? request.route().replaceFirst("\\w+", "GET")
+                : request.previewRoute();
     }
 
-    /** Returns further fields of the JSON body, computed from {@link Request#unsent} arguments. */
+    /** Returns the API's names of all that may be sent to the {@link #route}. */
+    public final Set<String> sentNames() {
+        Arguments arguments = arguments();
+        Set<String> names = new TreeSet<>(arguments.names());
+        names.removeIf(this::isUnsent);
+        names.addAll(variables());
+        names.addAll(flags(arguments).keySet());
+        names.addAll(computedFields().keySet());
+        return names;
+    }
+
+    /** Returns further fields to send, computed from {@link Request#unsent} arguments. */
     protected Map<String, ?> computedFields() {
         return Map.of();
     }
 
     /** Sends the request, and returns the response. */
     protected final JsonNode send(ApiClient client) {
-        String[] route = request.route().split(" ", 2);
-        String method = isPreview() ? "GET" : route[0];
+        Arguments arguments = arguments();
+        String[] route = route().split(" ", 2);
         String path = route[1];
         Map<String, Object> query = new TreeMap<>();
-        Map<String, Object> body = new TreeMap<>(computedFields());
-        for (Field field : arguments()) {
-            Object value = read(field);
-            if (value == null) {
-                continue;
-            }
-            if (!isInPath(field)) {
-                (method.equals("GET") || method.equals("DELETE") ? query : body)
-                        .put(field.getName(), value);
-            } else if (PLAIN.matcher(text(value)).matches()) {
-                path = path.replace(variable(field), text(value));
-            } else {
-                // For a segment "-", the API takes the value from the query.
-                path = path.replace(variable(field), "-");
-                query.put(field.getName(), value);
+        for (String variable : variables()) {
+            String value = text(arguments.get(variable));
+            boolean isPlain = PLAIN.matcher(value).matches();
+            // For a segment "-", the API takes the value from the query.
+            path = path.replace("{" + variable + "}", isPlain ? value : "-");
+            if (!isPlain) {
+                query.put(variable, value);
             }
         }
+        Map<String, Object> fields = fields(arguments);
+        boolean isUpload = !request.upload().isEmpty();
+        if (isUpload || route[0].equals("GET") || route[0].equals("DELETE")) {
+            query.putAll(fields);
+        }
         String target = path + encode(query);
-        return switch (method) {
+        return switch (route[0]) {
             case "GET" -> client.get(target);
             case "DELETE" -> client.delete(target);
-            case "PUT" -> client.put(target, body);
-            default -> client.post(target, body);
+            case "PUT" -> client.put(target, fields);
+            default ->
+                    isUpload
+                            ? client.upload(target, (Path) arguments.get(request.upload()))
+                            : client.post(target, fields);
         };
+    }
+
+    /** Returns the fields of the query or the JSON body. */
+    private Map<String, Object> fields(Arguments arguments) {
+        Map<String, Object> fields = arguments.values();
+        fields.keySet().removeIf(this::isUnsent);
+        fields.keySet().removeAll(variables());
+        fields.computeIfPresent(
+                request.secret(), (_, file) -> StoredBackups.readSecret((Path) file));
+        fields.putAll(flags(arguments));
+        computedFields().forEach(fields::putIfAbsent);
+        return fields;
+    }
+
+    private Map<String, Boolean> flags(Arguments arguments) {
+        Map<String, Boolean> flags = new TreeMap<>();
+        if (!request.dryRun().isEmpty() && isPreview()) {
+            flags.put(request.dryRun(), true);
+        }
+        if (!request.yes().isEmpty()
+                && arguments.isGiven(Arguments.YES)
+                && !route().startsWith("GET")) {
+            flags.put(request.yes(), true);
+        }
+        return flags;
+    }
+
+    private Arguments arguments() {
+        return Arguments.of(this, variables());
+    }
+
+    private List<String> variables() {
+        return VARIABLE.matcher(request.route()).results().map(match -> match.group(1)).toList();
+    }
+
+    private boolean isUnsent(String name) {
+        return name.equals(request.upload()) || List.of(request.unsent()).contains(name);
+    }
+
+    /** Returns the columns that the current arguments select. */
+    public final String[] columns() {
+        return isPreview() && request.previewColumns().length > 0
+                ? request.previewColumns()
+                : request.columns();
     }
 
     /** Prints the response as the {@link Request} declares. Override it for other output. */
     protected void show(JsonNode response) {
-        String[] columns = isPreview() ? request.previewColumns() : request.columns();
+        String[] columns = columns();
         JsonNode rows = request.rows().isEmpty() ? response : response.path(request.rows());
         if (!request.text().isEmpty()) {
             out().println(isJson() ? response : response.path(request.text()).asText());
@@ -103,37 +157,9 @@ public abstract class RequestCommand extends ConsoleCommand {
         }
     }
 
-    /** Returns whether {@code --dry-run} is given. Override it if the option is in a group. */
+    /** Returns whether the command only previews. By default, that is with {@code --dry-run}. */
     public boolean isPreview() {
-        return fields().anyMatch(field -> isDryRun(field) && Objects.equals(read(field), true));
-    }
-
-    private Stream<Field> fields() {
-        return Stream.<Class<?>>iterate(
-                        getClass(), type -> type != RequestCommand.class, Class::getSuperclass)
-                .flatMap(type -> Stream.of(type.getDeclaredFields()));
-    }
-
-    private boolean isInPath(Field field) {
-        return request.route().contains(variable(field));
-    }
-
-    private static String variable(Field field) {
-        return "{" + field.getName() + "}";
-    }
-
-    private static boolean isDryRun(Field field) {
-        Option option = field.getAnnotation(Option.class);
-        return option != null && List.of(option.names()).contains("--dry-run");
-    }
-
-    private @Nullable Object read(Field field) {
-        try {
-            field.setAccessible(true);
-            return field.get(this);
-        } catch (IllegalAccessException e) {
-            throw new IllegalStateException(e);
-        }
+        return arguments().isGiven(Arguments.DRY_RUN);
     }
 
     private static String encode(Map<String, Object> query) {

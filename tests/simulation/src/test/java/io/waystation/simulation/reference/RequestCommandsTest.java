@@ -30,11 +30,11 @@ import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 
 import picocli.CommandLine;
+import picocli.CommandLine.Model.OptionSpec;
 
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.lang.reflect.Field;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -140,21 +140,29 @@ final class RequestCommandsTest {
     }
 
     private static void check(CommandLine line) {
-        RequestCommand command = line.getCommand();
-        Request request = command.getClass().getAnnotation(Request.class);
-        String[] route = request.route().split(" ", 2);
-        JsonNode methods = document.path("paths").path(route[1]);
-        JsonNode operation = methods.path(route[0].toLowerCase(Locale.ROOT));
-        checkArguments(command, operation);
-        checkOutput(request, request.columns(), operation);
-        if (line.getCommandSpec().findOption("--dry-run") != null) {
-            line.getCommandSpec().findOption("--dry-run").setValue(true);
-            assertTrue(
-                    command.isPreview(),
-                    "declare --dry-run in the command, not in a group or mixin");
-            checkArguments(command, methods.path("get"));
-            checkOutput(request, request.previewColumns(), methods.path("get"));
+        give(line, "--yes");
+        checkRequest(line.getCommand());
+        if (give(line, "--dry-run")) {
+            assertTrue(line.<RequestCommand>getCommand().isPreview(), "--dry-run has no effect");
+            checkRequest(line.getCommand());
         }
+    }
+
+    /** Sets a flag, and returns whether the command has it. */
+    private static boolean give(CommandLine line, String flag) {
+        OptionSpec option = line.getCommandSpec().findOption(flag);
+        if (option != null) {
+            option.setValue(true);
+        }
+        return option != null;
+    }
+
+    private static void checkRequest(RequestCommand command) {
+        String[] route = command.route().split(" ", 2);
+        JsonNode operation =
+                document.path("paths").path(route[1]).path(route[0].toLowerCase(Locale.ROOT));
+        checkArguments(command, operation);
+        checkOutput(command.getClass().getAnnotation(Request.class), command.columns(), operation);
     }
 
     private static void checkArguments(RequestCommand command, JsonNode operation) {
@@ -169,7 +177,7 @@ final class RequestCommandsTest {
                 required.add(parameter.path("name").asText());
             }
         }
-        List<String> sent = command.arguments().stream().map(Field::getName).toList();
+        Set<String> sent = command.sentNames();
         assertTrue(known.containsAll(sent), "sends " + sent + ", but the API knows " + known);
         assertTrue(sent.containsAll(required), "sends " + sent + ", but the API needs " + required);
     }

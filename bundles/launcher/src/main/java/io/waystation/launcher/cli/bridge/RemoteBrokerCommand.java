@@ -10,7 +10,6 @@ import io.waystation.launcher.cli.ConsoleCommand;
 import io.waystation.launcher.cli.Request;
 import io.waystation.launcher.cli.RequestCommand;
 import io.waystation.launcher.home.StartException;
-import io.waystation.launcher.node.StoredBackups;
 
 import org.jspecify.annotations.Nullable;
 
@@ -53,7 +52,7 @@ final class RemoteBrokerCommand extends CommandGroup {
     @Command(name = "put", description = "Adds a remote broker, or changes the given settings.")
     @Request(
             route = "PUT /bridge-brokers/{name}",
-            unsent = "passwordFile",
+            secret = "password",
             columns = {"name", "url", "user"})
     static final class Put extends BrokerCommand {
         @Option(
@@ -72,7 +71,7 @@ final class RemoteBrokerCommand extends CommandGroup {
                 names = "--remote-password-file",
                 paramLabel = "FILE",
                 description = "File with that user's password.")
-        @Nullable Path passwordFile;
+        @Nullable Path password;
 
         @Option(
                 names = "--factory",
@@ -94,13 +93,6 @@ final class RemoteBrokerCommand extends CommandGroup {
                 paramLabel = "LIST",
                 description = "Classes and packages that an ObjectMessage may contain.")
         @Nullable String allowedClasses;
-
-        @Override
-        protected Map<String, ?> computedFields() {
-            return passwordFile == null
-                    ? Map.of()
-                    : Map.of("password", StoredBackups.readSecret(passwordFile));
-        }
     }
 
     @Command(

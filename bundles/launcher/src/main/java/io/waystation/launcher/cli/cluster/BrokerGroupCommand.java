@@ -2,9 +2,7 @@ package io.waystation.launcher.cli.cluster;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
-import io.waystation.apiclient.ApiClient;
 import io.waystation.launcher.cli.CommandGroup;
-import io.waystation.launcher.cli.ConsoleCommand;
 import io.waystation.launcher.cli.Request;
 import io.waystation.launcher.cli.RequestCommand;
 import io.waystation.launcher.cli.lifecycle.topology.GroupLifecycleCommands;
@@ -14,7 +12,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -38,7 +35,6 @@ import java.util.TreeSet;
         })
 public final class BrokerGroupCommand extends CommandGroup {
 
-    private static final String PATH = "/broker-groups";
     private static final String[] COLUMNS = {
         "name", "strategy", "term", "master", "inSync", "members", "minInSync", "knowledge"
     };
@@ -143,19 +139,22 @@ public final class BrokerGroupCommand extends CommandGroup {
                 "Messages that it lacks are lost, or quarantined when a replica that has them"
                         + " returns. Rejected while an election without loss is possible."
             })
-    static final class ElectUnclean extends ConsoleCommand {
+    @Request(
+            route = "POST /broker-groups/{name}/unclean-election",
+            previewColumns = {"group", "to", "missing", "lostHeard", "lostMax", "obstacle"})
+    static final class ElectUnclean extends RequestCommand {
 
         @Parameters(paramLabel = "GROUP", description = "Name of the broker group.")
-        private String group = "";
+        String name = "";
 
         @Option(
                 names = "--on",
                 paramLabel = "NODE",
                 description = "The new master. Default: the most up-to-date replica.")
-        private String node = "";
+        String node = "";
 
         @ArgGroup(multiplicity = "1")
-        private Consent consent = new Consent();
+        Consent consent = new Consent();
 
         /**
          * The mutually exclusive options {@code --dry-run} and {@code --yes}, one of which is
@@ -167,28 +166,18 @@ public final class BrokerGroupCommand extends CommandGroup {
                     description =
                             "Shows the missing replicas and the maximum loss without changing"
                                     + " anything.")
-            private boolean isDryRun;
+            boolean isDryRun;
 
             @Option(names = "--yes", description = "Accepts the loss of messages.")
-            @SuppressWarnings("UnusedVariable") // The value is never read; picocli only checks that
-            // the option was given.
-            private boolean yes;
+            boolean yes;
         }
 
         @Override
-        public void run(ApiClient client) {
-            String path = PATH + "/" + ApiClient.encoded(group) + "/unclean-election";
-            if (consent.isDryRun) {
-                printOne(
-                        client.get(path + "?node=" + ApiClient.encoded(node)),
-                        "group",
-                        "to",
-                        "missing",
-                        "lostHeard",
-                        "lostMax",
-                        "obstacle");
+        protected void show(JsonNode response) {
+            if (isPreview()) {
+                super.show(response);
             } else {
-                printOne(client.post(path, Map.of("node", node)), COLUMNS);
+                printOne(response, COLUMNS);
             }
         }
     }

@@ -2,7 +2,6 @@ package io.waystation.launcher.cli.cluster;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
-import io.waystation.apiclient.ApiClient;
 import io.waystation.launcher.cli.CommandGroup;
 import io.waystation.launcher.cli.ConsoleCommand;
 import io.waystation.launcher.cli.Request;
@@ -14,6 +13,8 @@ import io.waystation.launcher.home.StartException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+
+import java.util.Map;
 
 /** The {@code waystation node} command and its subcommands. */
 @Command(
@@ -153,25 +154,25 @@ public final class NodeCommand extends CommandGroup {
     static final class JoinToken extends RequestCommand {}
 
     @Command(name = "log", description = "Prints the newest 500 entries of any node's log.")
-    static final class Log extends ConsoleCommand {
+    @Request(route = "GET /nodes/{name}/log", unsent = "words")
+    static final class Log extends RequestCommand {
 
         @Parameters(index = "0", paramLabel = "NODE", description = "Name of the node.")
-        private String node = "";
+        String name = "";
 
         @Parameters(
                 index = "1..*",
                 paramLabel = "WORD",
                 description = "Prints only entries that contain all these words.")
-        private String[] words = {};
+        String[] words = {};
 
         @Override
-        public void run(ApiClient client) {
-            JsonNode log =
-                    client.get(
-                            "/nodes/%s/log?words=%s"
-                                    .formatted(
-                                            ApiClient.encoded(node),
-                                            ApiClient.encoded(String.join(" ", words))));
+        protected Map<String, ?> computedFields() {
+            return Map.of("words", String.join(" ", words));
+        }
+
+        @Override
+        protected void show(JsonNode log) {
             if (isJson()) {
                 print(log);
             } else {

@@ -36,11 +36,12 @@ public final class PluginCommand extends CommandGroup {
     private static final String PATH = "/cluster-plugins";
 
     @Command(name = "list", description = "Lists each node's version of every plugin.")
-    static final class ListAll extends ConsoleCommand {
+    @Request(route = "GET /cluster-plugins")
+    static final class ListAll extends RequestCommand {
         @Override
-        public void run(ApiClient client) {
+        protected void show(JsonNode overview) {
             ArrayNode rows = JsonNodeFactory.instance.arrayNode();
-            for (JsonNode plugin : client.get(PATH).path("plugins")) {
+            for (JsonNode plugin : overview.path("plugins")) {
                 for (JsonNode node : plugin.path("nodes")) {
                     rows.addObject()
                             .put("name", plugin.path("name").asText())

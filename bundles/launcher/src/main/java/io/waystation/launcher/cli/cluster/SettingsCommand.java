@@ -7,6 +7,8 @@ import io.waystation.apiclient.ApiClient;
 import io.waystation.launcher.cli.AcceptLoss;
 import io.waystation.launcher.cli.CommandGroup;
 import io.waystation.launcher.cli.ConsoleCommand;
+import io.waystation.launcher.cli.Request;
+import io.waystation.launcher.cli.RequestCommand;
 import io.waystation.launcher.cli.Table;
 import io.waystation.launcher.cli.lifecycle.rolling.RollingOptions;
 import io.waystation.launcher.cli.lifecycle.rolling.RollingOptions.Restart;
@@ -32,10 +34,8 @@ import java.util.Map;
         })
 public final class SettingsCommand extends CommandGroup {
 
-    private static final String PATH = "/node-settings";
-
     /** Base class of the commands that select nodes. */
-    abstract static class OnNodes extends ConsoleCommand {
+    abstract static class OnNodes extends RequestCommand {
         @Option(
                 names = "--node",
                 paramLabel = "NODE",
@@ -50,14 +50,13 @@ public final class SettingsCommand extends CommandGroup {
                 "Shows each node's values: the one in effect and the one saved for its next start.",
                 "Without a key, it lists only values that differ from the default."
             })
+    @Request(route = "GET /node-settings", unsent = "keys")
     static final class Show extends OnNodes {
         @Parameters(paramLabel = "KEY", description = "Keys, or their beginnings, such as store.")
-        private List<String> keys = List.of();
+        List<String> keys = List.of();
 
         @Override
-        public void run(ApiClient client) {
-            JsonNode report =
-                    client.get(PATH + "?nodes=" + ApiClient.encoded(String.join(",", nodes)));
+        protected void show(JsonNode report) {
             List<JsonNode> settings =
                     report.path("settings").valueStream().filter(this::isSelected).toList();
             if (settings.isEmpty()) {
@@ -125,27 +124,21 @@ public final class SettingsCommand extends CommandGroup {
                 "Saves settings for the next start, if they are valid on every selected node.",
                 "'settings apply' then restarts the nodes."
             })
+    @Request(route = "POST /node-settings", dryRun = "preview", yes = "acceptLoss")
     static final class Set extends OnNodes {
         @Parameters(
                 paramLabel = "KEY=VALUE",
                 arity = "1..*",
                 description = "For example broker.retention.hours=7d. KEY= restores the default.")
-        private Map<String, String> values = Map.of();
+        Map<String, String> changes = Map.of();
 
         @Option(names = "--dry-run", description = "Shows the effect without changing anything.")
-        private boolean isDryRun;
+        boolean isDryRun;
 
-        @Mixin private AcceptLoss yes = new AcceptLoss();
+        @Mixin AcceptLoss yes = new AcceptLoss();
 
         @Override
-        public void run(ApiClient client) {
-            JsonNode plan =
-                    client.post(
-                            PATH,
-                            yes.applyTo(
-                                    Map.of(
-                                            "nodes", nodes, "changes", values, "preview",
-                                            isDryRun)));
+        protected void show(JsonNode plan) {
             if (isJson()) {
                 print(plan);
                 return;
@@ -174,7 +167,7 @@ public final class SettingsCommand extends CommandGroup {
             rolling.run(
                     this,
                     client,
-                    new Restart(PATH + "/apply", Map.of(), interrupted, this::show),
+                    new Restart("/node-settings/apply", Map.of(), interrupted, this::show),
                     _ -> {});
         }
 

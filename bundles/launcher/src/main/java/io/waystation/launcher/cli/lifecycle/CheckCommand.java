@@ -2,8 +2,8 @@ package io.waystation.launcher.cli.lifecycle;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
-import io.waystation.apiclient.ApiClient;
-import io.waystation.launcher.cli.ConsoleCommand;
+import io.waystation.launcher.cli.Request;
+import io.waystation.launcher.cli.RequestCommand;
 import io.waystation.launcher.home.StartException;
 
 import picocli.CommandLine.Command;
@@ -20,10 +20,10 @@ import java.io.PrintWriter;
                 + " a node or voter is down, or an alarm reports a fault. A single zone, a single"
                 + " site or a missing backup is not a failure."
         })
-final class CheckCommand extends ConsoleCommand {
+@Request(route = "GET /cluster/check")
+final class CheckCommand extends RequestCommand {
     @Override
-    public void run(ApiClient client) {
-        JsonNode report = client.get("/cluster/check");
+    protected void show(JsonNode report) {
         if (isJson()) {
             print(report);
         } else {

@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 
 import io.waystation.apiclient.ApiClient;
 import io.waystation.launcher.cli.AcceptLoss;
-import io.waystation.launcher.cli.ConsoleCommand;
 import io.waystation.launcher.cli.Request;
 import io.waystation.launcher.cli.RequestCommand;
 import io.waystation.launcher.home.StartException;
@@ -15,9 +14,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 
 /** The subcommands of {@code waystation group} for dead letters. */
 final class DeadLetterCommands {
@@ -33,53 +30,49 @@ final class DeadLetterCommands {
             columns = {"group", "pending", "total"})
     static final class Count extends RequestCommand {}
 
-    static final class Selection {
+    /** Base class of commands on selected dead letters. */
+    abstract static class Selection extends RequestCommand {
         @Parameters(paramLabel = "GROUP", description = "Name of the consumer group.")
-        private String group = "";
+        String name = "";
 
         @Option(names = "--all", description = "Selects all pending dead letters.")
-        private boolean isAll;
+        boolean all;
 
         @Option(
                 names = "--id",
                 paramLabel = "ID",
                 description = "Selects the newest dead letter with this message id. Repeatable.")
-        private List<String> ids = new ArrayList<>();
+        List<String> ids = new ArrayList<>();
 
         @Option(
                 names = "--at",
                 paramLabel = "POSITION",
                 description = "Selects the dead letter at BROKER_GROUP/QUEUE/OFFSET. Repeatable.")
-        private List<String> positions = new ArrayList<>();
+        List<String> positions = new ArrayList<>();
 
         @Option(names = "--dry-run", description = "Shows the outcome without changing anything.")
-        private boolean isDryRun;
+        boolean isDryRun;
 
-        JsonNode post(ApiClient client, String action, Map<String, Object> options) {
-            if (isAll == (ids.size() + positions.size() > 0)) {
+        @Override
+        public void run(ApiClient client) {
+            if (all == (ids.size() + positions.size() > 0)) {
                 throw new StartException("Give either --all, or --id and --at");
             }
-            Map<String, Object> body = new HashMap<>(options);
-            body.putAll(
-                    Map.of("all", isAll, "ids", ids, "positions", positions, "preview", isDryRun));
-            // A group's name may contain '%', which a path cannot.
-            return client.post(
-                    "/groups/-/dead-letters/" + action + "?name=" + ApiClient.encoded(group), body);
+            super.run(client);
         }
     }
 
     @Command(
             name = "discard",
             description = "Marks dead letters as processed without delivering them.")
-    static final class Discard extends ConsoleCommand {
-        @Mixin private Selection selection = new Selection();
+    @Request(
+            route = "POST /groups/{name}/dead-letters/discard",
+            dryRun = "preview",
+            yes = "acceptLoss",
+            columns = "discarded")
+    static final class Discard extends Selection {
 
-        @Mixin private AcceptLoss yes = new AcceptLoss();
-
-        @Override
-        public void run(ApiClient client) {
-            printOne(selection.post(client, "discard", yes.applyTo(Map.of())), "discarded");
-        }
+        @Mixin AcceptLoss yes = new AcceptLoss();
     }
 
     @Command(
@@ -130,18 +123,16 @@ final class DeadLetterCommands {
                 "Redelivers dead letters to their consumer group only.",
                 "They keep their topic, id, tag and keys, and start again at the first attempt."
             })
-    static final class Redeliver extends ConsoleCommand {
-        @Mixin private Selection selection = new Selection();
+    @Request(route = "POST /groups/{name}/dead-letters/redeliver", dryRun = "preview")
+    static final class Redeliver extends Selection {
 
         @Option(
                 names = "--again",
                 description = "Includes selected dead letters that are already processed.")
-        private boolean isAgain;
+        boolean again;
 
         @Override
-        public void run(ApiClient client) {
-            JsonNode result =
-                    selection.post(client, "redeliver", isAgain ? Map.of("again", true) : Map.of());
+        protected void show(JsonNode result) {
             if (isJson()) {
                 printOne(result);
             } else {
@@ -171,8 +162,8 @@ final class DeadLetterCommands {
                 }
             }
             long repeated = result.path("repeated").asLong();
-            long selected = result.path("selected").asLong() - (isAgain ? 0 : repeated);
-            if (selection.isDryRun && examined < selected) {
+            long selected = result.path("selected").asLong() - (again ? 0 : repeated);
+            if (isDryRun && examined < selected) {
                 err().println(
                                 "The preview covers the first "
                                         + examined
@@ -183,7 +174,7 @@ final class DeadLetterCommands {
             if (repeated > 0) {
                 err().println(
                                 "Already processed"
-                                        + (isAgain ? ": " : ", and left out without --again: ")
+                                        + (again ? ": " : ", and left out without --again: ")
                                         + repeated);
             }
         }

@@ -244,10 +244,7 @@ public final class JmsCommands extends CommandGroup {
                 "Deletes the messages that no consumer holds.",
                 "This cannot be undone."
             })
-    @Request(
-            route = "POST /jms/{kinds}/{name}/purge",
-            columns = "messages",
-            previewColumns = "messages")
+    @Request(route = "POST /jms/{kinds}/{name}/purge", yes = "acceptLoss", columns = "messages")
     static final class Purge extends SelectorCommand {
         @Mixin Kind kinds = new Kind();
 
@@ -257,11 +254,6 @@ public final class JmsCommands extends CommandGroup {
                 names = "--dry-run",
                 description = "Shows what would be deleted, and changes nothing.")
         boolean isDryRun;
-
-        @Override
-        protected Map<String, ?> computedFields() {
-            return yes.applyTo(Map.of());
-        }
     }
 
     @Command(name = "move", description = "Moves messages to another queue.")

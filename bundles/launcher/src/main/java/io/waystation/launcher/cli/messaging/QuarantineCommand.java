@@ -43,6 +43,8 @@ import java.util.stream.Stream;
 public final class QuarantineCommand extends CommandGroup {
     private static final String PATH = "/quarantine";
     private static final String NEXT = "next";
+    private static final String ID =
+            "Id shown by 'quarantine list'; ID@NODE for an entry of any node.";
 
     private static String path(String id) {
         return PATH + "/" + ApiClient.encoded(id);
@@ -80,9 +82,7 @@ public final class QuarantineCommand extends CommandGroup {
 
     /** Base class of commands that operate on one quarantine entry. */
     abstract static class EntryCommand extends ConsoleCommand {
-        @Parameters(
-                paramLabel = "ID",
-                description = "Id shown by 'quarantine list'; ID@NODE for an entry of any node.")
+        @Parameters(paramLabel = "ID", description = ID)
         private String id = "";
 
         final String id() {
@@ -227,14 +227,12 @@ public final class QuarantineCommand extends CommandGroup {
     }
 
     @Command(name = "remove", description = "Permanently deletes a quarantined log tail or store.")
-    static final class Remove extends EntryCommand {
-        @Option(names = "--yes", required = true, description = "Confirms the deletion.")
-        @SuppressWarnings("UnusedVariable") // Picocli reads this field.
-        private boolean yes;
+    @Request(route = "DELETE /quarantine/{name}", yes = "acceptLoss")
+    static final class Remove extends RequestCommand {
+        @Parameters(paramLabel = "ID", description = ID)
+        String name = "";
 
-        @Override
-        public void run(ApiClient client) {
-            client.delete(path(id()) + "?acceptLoss=true");
-        }
+        @Option(names = "--yes", required = true, description = "Confirms the deletion.")
+        boolean yes;
     }
 }

@@ -261,18 +261,21 @@ public final class TopicCommand extends CommandGroup {
                 "Keeps a topic's clients in their own zone whenever possible.",
                 "Applies immediately on every broker group that has the topic."
             })
-    static final class LocalFirst extends ConsoleCommand {
+    @Request(
+            route = "POST /topics/{name}/local-first",
+            unsent = "off",
+            columns = {"name", "localFirst"})
+    static final class LocalFirst extends RequestCommand {
 
         @Parameters(paramLabel = "TOPIC", description = "Name of the topic.")
-        private String topic = "";
+        String name = "";
 
         @Option(names = "--off", description = "Disables local-first routing.")
-        private boolean off;
+        boolean off;
 
         @Override
-        public void run(ApiClient client) {
-            String path = "/topics/" + ApiClient.encoded(topic) + "/local-first";
-            printOne(client.post(path, Map.of("on", !off)), "name", "localFirst");
+        protected Map<String, ?> computedFields() {
+            return Map.of("on", !off);
         }
     }
 

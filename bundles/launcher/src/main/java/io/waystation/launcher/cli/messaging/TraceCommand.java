@@ -2,8 +2,8 @@ package io.waystation.launcher.cli.messaging;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
-import io.waystation.apiclient.ApiClient;
-import io.waystation.launcher.cli.ConsoleCommand;
+import io.waystation.launcher.cli.Request;
+import io.waystation.launcher.cli.RequestCommand;
 import io.waystation.launcher.cli.Table;
 import io.waystation.launcher.home.StartException;
 import io.waystation.launcher.text.Terminal;
@@ -24,39 +24,33 @@ import java.time.ZoneOffset;
                     + " consumer group.",
             "Exits with 1 if no message is found."
         })
-final class TraceCommand extends ConsoleCommand {
+@Request(route = "GET /traces/{name}")
+final class TraceCommand extends RequestCommand {
 
     @Parameters(paramLabel = "TOPIC", description = "Name of the topic.")
-    private String topic = "";
+    String name = "";
 
     @ArgGroup(multiplicity = "1")
-    private By by = new By();
+    By by = new By();
 
-    private static final class By {
+    static final class By {
         @Option(
                 names = "--key",
                 required = true,
                 paramLabel = "KEY",
                 description = "Message key; the newest 16 messages are traced.")
-        private String key = "";
+        String key = "";
 
         @Option(
                 names = "--id",
                 required = true,
                 paramLabel = "ID",
                 description = "Producer-assigned or broker-assigned message id.")
-        private String id = "";
+        String id = "";
     }
 
     @Override
-    public void run(ApiClient client) {
-        JsonNode result =
-                client.get(
-                        "/traces/-?name=%s&id=%s&key=%s"
-                                .formatted(
-                                        ApiClient.encoded(topic),
-                                        ApiClient.encoded(by.id),
-                                        ApiClient.encoded(by.key)));
+    protected void show(JsonNode result) {
         if (isJson()) {
             out().println(result);
         } else {
@@ -68,7 +62,7 @@ final class TraceCommand extends ConsoleCommand {
         }
         err().flush();
         if (result.path("messages").isEmpty()) {
-            throw new StartException("No message with this id or key was found in topic " + topic);
+            throw new StartException("No message with this id or key was found in topic " + name);
         }
     }
 

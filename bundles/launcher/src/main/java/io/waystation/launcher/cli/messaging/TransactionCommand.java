@@ -68,7 +68,7 @@ public final class TransactionCommand extends CommandGroup {
             name = "discard",
             description =
                     "Rolls back open transactions, so that their messages are never delivered.")
-    @Request(route = "POST /transactions/discard", columns = "transactions")
+    @Request(route = "POST /transactions/discard", yes = "acceptLoss", columns = "transactions")
     static final class Discard extends RequestCommand {
         @Parameters(index = "0", paramLabel = "GROUP", description = GROUP)
         String producerGroup = "";
@@ -80,6 +80,6 @@ public final class TransactionCommand extends CommandGroup {
         boolean all;
 
         @Option(names = "--yes", description = "Confirms the loss of the messages.")
-        boolean acceptLoss;
+        boolean yes;
     }
 }

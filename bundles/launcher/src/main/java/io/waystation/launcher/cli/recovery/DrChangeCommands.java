@@ -15,8 +15,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 
@@ -148,33 +146,33 @@ final class DrChangeCommands {
     }
 
     @Command(name = "set", description = "Changes settings at both sites, without a restart.")
-    static final class Set extends ConsoleCommand {
+    @Request(route = "POST /dr/settings", previewRoute = "POST /dr/settings/preview")
+    static final class Set extends RequestCommand {
         @Parameters(
                 paramLabel = "KEY=VALUE",
                 arity = "1..*",
                 description =
                         "For example mode=sync; 'dr.' is optional. KEY= restores the default.")
-        private Map<String, String> values = Map.of();
+        Map<String, String> values = Map.of();
 
         @Option(
                 names = "--group",
                 paramLabel = "GROUP",
                 description = "Sets mode or mirrorLoss for one broker group.")
-        private String group = "";
+        String group = "";
 
         @Option(names = "--dry-run", description = "Shows the effect without changing anything.")
-        private boolean isDryRun;
+        boolean isDryRun;
 
         @Option(names = "--yes", description = "Has no effect: this command needs no confirmation.")
-        private boolean unusedConfirmation;
+        boolean unusedConfirmation;
 
         @Override
-        public void run(ApiClient client) {
-            Map<String, ?> body = Map.of("values", values, "group", group);
+        protected void show(JsonNode response) {
             if (isDryRun) {
-                printPlan(this, client.post("/dr/settings/preview", body));
+                printPlan(this, response);
             } else {
-                printResult(this, client.post("/dr/settings", body));
+                printResult(this, response);
             }
         }
     }
@@ -192,21 +190,27 @@ final class DrChangeCommands {
     }
 
     /** Base class of commands that only show their preview unless {@code --yes} is given. */
-    abstract static class Previewed extends ConsoleCommand {
+    abstract static class Previewed extends RequestCommand {
         @Option(
                 names = "--yes",
                 description = "Confirms the change; without it, only the preview is shown.")
-        private boolean isConfirmed;
+        boolean isConfirmed;
 
         @Option(names = "--dry-run", description = "Shows the effect without changing anything.")
-        private boolean isDryRun;
+        boolean isDryRun;
 
-        final void submit(ApiClient client, String path, String query, Map<String, ?> body) {
-            if (isConfirmed && !isDryRun) {
-                printResult(this, client.post(path, body));
+        @Override
+        public boolean isPreview() {
+            return isDryRun || !isConfirmed;
+        }
+
+        @Override
+        protected void show(JsonNode response) {
+            if (!isPreview()) {
+                printResult(this, response);
                 return;
             }
-            printPlan(this, client.get(path + query));
+            printPlan(this, response);
             if (!isDryRun) {
                 throw new StartException("Nothing was changed. Add --yes to continue.");
             }
@@ -216,39 +220,32 @@ final class DrChangeCommands {
     @Command(
             name = "rotate-key",
             description = "Replaces the link's key at both sites and the witness.")
-    static final class RotateKey extends Previewed {
-        @Override
-        public void run(ApiClient client) {
-            submit(client, "/dr/rotate-key", "", Map.of());
-        }
-    }
+    @Request(route = "POST /dr/rotate-key")
+    static final class RotateKey extends Previewed {}
 
     @Command(
             name = "confirm-ca",
             description =
                     "Confirms that clients trust the new CA of a site that lost its former one.")
-    static final class ConfirmCa extends Previewed {
-        @Override
-        public void run(ApiClient client) {
-            submit(client, "/dr/confirm-ca", "", Map.of());
-        }
-    }
+    @Request(route = "POST /dr/confirm-ca")
+    static final class ConfirmCa extends Previewed {}
 
     @Command(
             name = "continue-alone",
             description =
                     "Makes this site the primary after the other site and the witness are lost.")
+    @Request(route = "POST /dr/continue-alone", unsent = "lostSite")
     static final class ContinueAlone extends Previewed {
         @Option(
                 names = "--lost",
                 paramLabel = "SITE",
                 description =
                         "The other site. Naming it confirms that it and the witness are down.")
-        private String lostSite = "";
+        String lostSite = "";
 
         @Override
-        public void run(ApiClient client) {
-            submit(client, "/dr/continue-alone", "", Map.of("lostSite", lostSite));
+        protected Map<String, ?> computedFields() {
+            return isPreview() ? Map.of() : Map.of("lostSite", lostSite);
         }
     }
 
@@ -256,35 +253,23 @@ final class DrChangeCommands {
             name = "unpair",
             description =
                     "Separates the sites, cancels a pairing or resets a witness. Deletes no data.")
+    @Request(route = "POST /dr/unpair")
     static final class Unpair extends Previewed {
         @Option(
                 names = "--force",
                 description =
                         "Unpairs this site even if the other, which cannot take part, is the"
                                 + " primary of a group.")
-        private boolean force;
-
-        @Override
-        public void run(ApiClient client) {
-            submit(client, "/dr/unpair", "?force=" + force, Map.of("force", force));
-        }
+        boolean force;
     }
 
     @Command(
             name = "promote",
             description =
                     "Makes the read-only copies of groups that are no longer mirrored writable.")
+    @Request(route = "POST /dr/promote")
     static final class Promote extends Previewed {
         @Option(names = "--group", paramLabel = "GROUP", description = "Promotes only this group.")
-        private String group = "";
-
-        @Override
-        public void run(ApiClient client) {
-            submit(
-                    client,
-                    "/dr/promote",
-                    "?group=" + URLEncoder.encode(group, StandardCharsets.UTF_8),
-                    Map.of("group", group));
-        }
+        String group = "";
     }
 }

@@ -7,6 +7,8 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.waystation.apiclient.ApiClient;
 import io.waystation.launcher.cli.CommandGroup;
 import io.waystation.launcher.cli.ConsoleCommand;
+import io.waystation.launcher.cli.Request;
+import io.waystation.launcher.cli.RequestCommand;
 import io.waystation.launcher.home.StartException;
 import io.waystation.launcher.host.FileErrors;
 import io.waystation.spi.settings.SettingText;
@@ -47,15 +49,15 @@ public final class DrCommand extends CommandGroup {
     @Command(
             name = "status",
             description = "Shows each group's primary, link state and lag (-1: unknown).")
-    static final class Status extends ConsoleCommand {
+    @Request(route = "GET /dr")
+    static final class Status extends RequestCommand {
         @Override
-        public void run(ApiClient client) {
-            printStatus(this, client);
+        protected void show(JsonNode links) {
+            printStatus(this, links);
         }
     }
 
-    private static void printStatus(ConsoleCommand command, ApiClient client) {
-        JsonNode links = client.get("/dr");
+    private static void printStatus(ConsoleCommand command, JsonNode links) {
         command.print(
                 links,
                 "group",
@@ -85,7 +87,7 @@ public final class DrCommand extends CommandGroup {
 
         final void requireConfirmation(ApiClient client, Supplier<String> consequence) {
             if (!isConfirmed) {
-                printStatus(this, client);
+                printStatus(this, client.get("/dr"));
                 throw new StartException(
                         "Nothing was changed. " + consequence.get() + " Add --yes to continue.");
             }
@@ -184,7 +186,7 @@ public final class DrCommand extends CommandGroup {
             requireConfirmation(
                     client, () -> "The mirror cannot take over until the snapshot is installed.");
             JsonNode _ = client.post("/dr/reseed", Map.of("site", site, "group", group));
-            printStatus(this, client);
+            printStatus(this, client.get("/dr"));
         }
     }
 
@@ -193,73 +195,56 @@ public final class DrCommand extends CommandGroup {
             description =
                     "Configures this cluster as the primary site and prints the secret token for"
                             + " the mirror. Requires an administrator.")
-    static final class Pair extends ConsoleCommand {
+    @Request(route = "POST /dr/pair", text = "token")
+    static final class Pair extends RequestCommand {
         @Option(
                 names = "--site",
                 paramLabel = "SITE",
                 required = true,
                 description = "The permanent name of this site.")
-        private String site = "";
+        String site = "";
 
         @Option(
                 names = "--mirror",
                 paramLabel = "SITE",
                 required = true,
                 description = "The permanent name of the mirror site.")
-        private String mirror = "";
+        String mirror = "";
 
         @Option(
                 names = "--mirror-nodes",
                 paramLabel = "HOST:PORT,...",
                 description =
                         "The dr.port of each mirror node, if not the address that it reports.")
-        private String mirrorNodes = "";
+        String mirrorNodes = "";
 
         @Option(
                 names = "--groups",
                 paramLabel = "GROUP,...",
                 description = "The groups to mirror instead of all.")
-        private String groups = "";
+        String groups = "";
 
         @Option(
                 names = "--witness",
                 paramLabel = "HOST:PORT",
                 description = "The witness, for automatic failover.")
-        private String witness = "";
+        String witness = "";
 
         @Option(
                 names = "--mode",
                 paramLabel = "async|sync",
                 description = "The value of dr.mode. The default is sync with --witness.")
-        private String mode = "";
+        String mode = "";
 
         @Option(
                 names = "--mirror-loss",
                 paramLabel = "refuse|continue",
                 description = "The value of dr.mirrorLoss.")
-        private String mirrorLoss = "";
+        String mirrorLoss = "";
 
         @Override
-        public void run(ApiClient client) {
-            Map<String, String> body =
-                    Map.of(
-                            "site",
-                            site,
-                            "mirror",
-                            mirror,
-                            "mirrorNodes",
-                            mirrorNodes,
-                            "groups",
-                            groups,
-                            "witness",
-                            witness,
-                            "mode",
-                            mode,
-                            "mirrorLoss",
-                            mirrorLoss);
-            JsonNode created = client.post("/dr/pair", body);
-            out().println(isJson() ? created.toString() : created.path("token").asText());
-            out().flush();
+        protected void show(JsonNode created) {
+            super.show(created);
             err().println("Next, run 'waystation dr join' with this token at the mirror site.");
         }
     }

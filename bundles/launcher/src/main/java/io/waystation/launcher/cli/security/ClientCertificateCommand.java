@@ -36,17 +36,19 @@ import java.util.Map;
 public final class ClientCertificateCommand extends CommandGroup {
     private static final String PATH = "/client-certificates";
 
+    /** Base class of commands whose response is the status. */
+    abstract static class StatusCommand extends RequestCommand {
+        @Override
+        protected void show(JsonNode status) {
+            report(this, status);
+        }
+    }
+
     @Command(
             name = "status",
             description = "Shows the mode, the mapping, the trusted CAs and the revocation lists.")
     @Request(route = "GET /client-certificates")
-    static final class Status extends RequestCommand {
-
-        @Override
-        protected void show(JsonNode response) {
-            report(this, response);
-        }
-    }
+    static final class Status extends StatusCommand {}
 
     @Command(name = "mode", description = "Sets the mode of all client ports without a restart.")
     static final class Mode extends ConsoleCommand {
@@ -101,7 +103,7 @@ public final class ClientCertificateCommand extends CommandGroup {
 
     @Command(name = "mapping", description = "Sets how a certificate names its client user.")
     @Request(route = "PUT /client-certificates/mapping")
-    static final class Mapping extends RequestCommand {
+    static final class Mapping extends StatusCommand {
         @Parameters(
                 paramLabel = "FIELD",
                 description = "cn, subject, dns, email, uri, or none if access keys name the user.")
@@ -112,63 +114,40 @@ public final class ClientCertificateCommand extends CommandGroup {
                 paramLabel = "REGEX",
                 description = "Must match the whole field; its group is the user name.")
         String pattern = "";
-
-        @Override
-        protected void show(JsonNode response) {
-            report(this, response);
-        }
     }
 
     @Command(
             name = "add-ca",
             description = "Trusts the CAs in a file to issue client certificates.")
-    static final class AddAuthority extends ConsoleCommand {
+    @Request(route = "POST /client-certificates/authorities", upload = "file")
+    static final class AddAuthority extends StatusCommand {
         @Parameters(paramLabel = "FILE", description = "PEM, DER or PKCS #7, without keys.")
-        private Path file = Path.of("");
-
-        @Override
-        public void run(ApiClient client) {
-            report(this, client.upload(PATH + "/authorities", file));
-        }
+        Path file = Path.of("");
     }
 
     @Command(name = "remove-ca", description = "Stops trusting a CA, and disconnects its clients.")
-    static final class RemoveAuthority extends ConsoleCommand {
+    @Request(route = "DELETE /client-certificates/authorities/{id}")
+    static final class RemoveAuthority extends StatusCommand {
         @Parameters(paramLabel = "ID", description = "The CA's id in 'status'.")
-        private String id = "";
-
-        @Override
-        public void run(ApiClient client) {
-            client.delete(PATH + "/authorities/" + ApiClient.encoded(id));
-            report(this, client.get(PATH));
-        }
+        String id = "";
     }
 
     @Command(
             name = "upload-crl",
             description = "Stores a CA's revocation list, and disconnects the revoked clients.")
-    static final class UploadList extends ConsoleCommand {
+    @Request(route = "POST /client-certificates/revocation-lists", upload = "file")
+    static final class UploadList extends StatusCommand {
         @Parameters(paramLabel = "FILE", description = "PEM or DER.")
-        private Path file = Path.of("");
-
-        @Override
-        public void run(ApiClient client) {
-            report(this, client.upload(PATH + "/revocation-lists", file));
-        }
+        Path file = Path.of("");
     }
 
     @Command(
             name = "remove-crl",
             description = "Deletes a revocation list, so that its certificates are accepted again.")
-    static final class RemoveList extends ConsoleCommand {
+    @Request(route = "DELETE /client-certificates/revocation-lists/{id}")
+    static final class RemoveList extends StatusCommand {
         @Parameters(paramLabel = "ID", description = "The list's id in 'status'.")
-        private String id = "";
-
-        @Override
-        public void run(ApiClient client) {
-            client.delete(PATH + "/revocation-lists/" + ApiClient.encoded(id));
-            report(this, client.get(PATH));
-        }
+        String id = "";
     }
 
     @Command(
@@ -176,15 +155,15 @@ public final class ClientCertificateCommand extends CommandGroup {
             description =
                     "Verifies a client certificate. If it is refused, names the step and exits with"
                             + " 1.")
-    static final class Test extends ConsoleCommand {
+    @Request(route = "POST /client-certificates/test", upload = "file")
+    static final class Test extends RequestCommand {
         @Parameters(
                 paramLabel = "FILE",
                 description = "The certificate and its issuers: PEM, DER or PKCS #7.")
-        private Path file = Path.of("");
+        Path file = Path.of("");
 
         @Override
-        public void run(ApiClient client) {
-            JsonNode result = client.upload(PATH + "/test", file);
+        protected void show(JsonNode result) {
             print(
                     isJson() ? result : JsonNodeFactory.instance.arrayNode().add(result),
                     "accepted",

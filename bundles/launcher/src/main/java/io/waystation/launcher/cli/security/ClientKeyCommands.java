@@ -4,8 +4,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 
-import io.waystation.apiclient.ApiClient;
-import io.waystation.launcher.cli.ConsoleCommand;
 import io.waystation.launcher.cli.DurationIn;
 import io.waystation.launcher.cli.Request;
 import io.waystation.launcher.cli.RequestCommand;
@@ -28,10 +26,6 @@ final class ClientKeyCommands {
 
     private ClientKeyCommands() {}
 
-    private static String previousKey(String accessKey) {
-        return ClientUserCommand.path(accessKey) + "/previous-key";
-    }
-
     private static String unknownNodes(JsonNode rotation) {
         return rotation.path("unknownNodes")
                 .valueStream()
@@ -45,10 +39,13 @@ final class ClientKeyCommands {
                 "Gives a client user a new secret key and prints its keys.",
                 "The previous key stays valid until 'retire-key', or for --valid-hours."
             })
-    static final class Rotate extends ConsoleCommand {
+    @Request(
+            route = "POST /client-users/{name}/rotate-key",
+            unsent = {"validHours", "keys"})
+    static final class Rotate extends RequestCommand {
 
         @Parameters(paramLabel = "ACCESS_KEY", description = "Access key of the client user.")
-        private String accessKey = "";
+        String name = "";
 
         @Option(
                 names = "--valid-hours",
@@ -57,14 +54,14 @@ final class ClientKeyCommands {
                 description =
                         "How long the previous key stays valid. 0 invalidates all earlier keys at"
                                 + " once.")
-        private @Nullable Integer validHours;
+        @Nullable Integer validHours;
 
         @Option(
                 names = "--replace",
                 description =
                         "Redoes a rotation in progress: invalidates its new key and keeps the"
                                 + " previous one.")
-        private boolean replace;
+        boolean replace;
 
         @Option(
                 names = "--keys",
@@ -72,19 +69,23 @@ final class ClientKeyCommands {
                 description =
                         "File with the new secret key, which a terminal does not show. If omitted,"
                                 + " one is generated.")
-        private @Nullable Path keys;
+        @Nullable Path keys;
 
         @Override
-        public void run(ApiClient client) {
+        protected Map<String, ?> computedFields() {
             Map<String, Object> body = new HashMap<>();
-            body.put("replace", replace);
+
             if (validHours != null) {
                 body.put("previousValidSeconds", Duration.ofHours(validHours).toSeconds());
             }
             if (keys != null) {
                 body.put("secretKey", ClientUserCommand.secretKey(keys));
             }
-            JsonNode rotated = client.post(ClientUserCommand.path(accessKey) + "/rotate-key", body);
+            return body;
+        }
+
+        @Override
+        protected void show(JsonNode rotated) {
             ClientUserCommand.printKeys(this, rotated, keys);
         }
     }
@@ -124,24 +125,25 @@ final class ClientKeyCommands {
     }
 
     @Command(name = "retire-key", description = "Invalidates a client user's previous secret key.")
-    static final class Retire extends ConsoleCommand {
+    @Request(route = "DELETE /client-users/{name}/previous-key")
+    static final class Retire extends RequestCommand {
 
         @Parameters(paramLabel = "ACCESS_KEY", description = "Access key of the client user.")
-        private String accessKey = "";
+        String name = "";
 
         @Option(
                 names = "--dry-run",
                 description =
                         "Lists the addresses that have used the key without changing anything.")
-        private boolean isDryRun;
+        boolean isDryRun;
 
         @Override
-        public void run(ApiClient client) {
+        protected void show(JsonNode rotation) {
             if (!isDryRun) {
-                client.delete(previousKey(accessKey));
+                super.show(rotation);
                 return;
             }
-            JsonNode rotation = client.get(previousKey(accessKey));
+
             if (isJson()) {
                 out().println(rotation);
                 out().flush();

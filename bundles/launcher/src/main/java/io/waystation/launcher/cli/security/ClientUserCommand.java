@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 
 import io.waystation.apiclient.ApiClient;
 import io.waystation.internal.access.ClientKeys;
+import io.waystation.launcher.cli.Arguments;
 import io.waystation.launcher.cli.CommandGroup;
 import io.waystation.launcher.cli.ConsoleCommand;
 import io.waystation.launcher.cli.Request;
@@ -25,6 +26,7 @@ import picocli.CommandLine.Parameters;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -49,11 +51,8 @@ import java.util.Map;
         })
 public final class ClientUserCommand extends CommandGroup {
 
-    private static final String PATH = "/client-users";
     private static final String CONTROL = "/access-control";
-    private static final String[] USER = {
-        "accessKey", "administrator", "topics", "groups", "queues", "jmsTopics"
-    };
+
     private static final String[] CLIENT = {"id", "address", "accessKey", "refusal"};
 
     static String secretKey(Path file) {
@@ -81,10 +80,6 @@ public final class ClientUserCommand extends CommandGroup {
         out.flush();
     }
 
-    static String path(String accessKey) {
-        return PATH + "/" + ApiClient.encoded(accessKey);
-    }
-
     /**
      * The options that set a client user's permissions. Only the specified permissions are sent.
      */
@@ -96,13 +91,13 @@ public final class ClientUserCommand extends CommandGroup {
                 description =
                         "Topic permission: PUB, SUB, PUB|SUB or DENY. NAME can be a prefix followed"
                             + " by '*', or '*' for all other topics. Unlisted topics are denied.")
-        private Map<String, String> topics = new LinkedHashMap<>();
+        Map<String, String> topics = new LinkedHashMap<>();
 
         @Option(
                 names = "--group",
                 paramLabel = "NAME=PERMISSION",
                 description = "Consumer group permission: SUB or DENY. NAME is as for --topic.")
-        private Map<String, String> groups = new LinkedHashMap<>();
+        Map<String, String> groups = new LinkedHashMap<>();
 
         @Option(
                 names = "--queue",
@@ -110,13 +105,13 @@ public final class ClientUserCommand extends CommandGroup {
                 description =
                         "JMS queue permission: PUB, SUB, PUB|SUB or DENY. In PATTERN, '*' is one"
                                 + " segment and '>' the rest. If none matches, --topic applies.")
-        private Map<String, String> queues = new LinkedHashMap<>();
+        Map<String, String> queues = new LinkedHashMap<>();
 
         @Option(
                 names = "--jms-topic",
                 paramLabel = "PATTERN=PERMISSION",
                 description = "JMS topic permission, as for --queue.")
-        private Map<String, String> jmsTopics = new LinkedHashMap<>();
+        Map<String, String> jmsTopics = new LinkedHashMap<>();
 
         @Option(
                 names = "--administrator",
@@ -124,21 +119,7 @@ public final class ClientUserCommand extends CommandGroup {
                 arity = "0..1",
                 fallbackValue = "true",
                 description = "Grants all permissions, including administration with mqadmin.")
-        private @Nullable Boolean administrator;
-
-        private Map<String, Object> body() {
-            Map<String, Object> body = new LinkedHashMap<>();
-            body.put("topics", topics);
-            body.put("groups", groups);
-            if (!queues.isEmpty() || !jmsTopics.isEmpty()) {
-                body.put("queues", queues);
-                body.put("jmsTopics", jmsTopics);
-            }
-            if (administrator != null) {
-                body.put("administrator", administrator);
-            }
-            return body;
-        }
+        @Nullable Boolean administrator;
     }
 
     @Command(name = "list", description = "Lists the client users and their permissions.")
@@ -154,27 +135,28 @@ public final class ClientUserCommand extends CommandGroup {
                 "The secret key is shown only once. The output can be used as a file for --keys or"
                         + " as mqadmin's tools.yml."
             })
-    static final class Create extends ConsoleCommand {
+    @Request(route = "POST /client-users", unsent = "keys")
+    static final class Create extends RequestCommand {
 
         @Parameters(paramLabel = "ACCESS_KEY", description = "Access key of the client user.")
-        private String accessKey = "";
+        String accessKey = "";
 
-        @Mixin private Permissions permissions = new Permissions();
+        @Mixin Permissions permissions = new Permissions();
 
         @Option(
                 names = "--keys",
                 paramLabel = "FILE",
                 description = "File with an existing secret key, which a terminal does not show.")
-        private @Nullable Path keys;
+        @Nullable Path keys;
 
         @Override
-        public void run(ApiClient client) {
-            Map<String, Object> body = permissions.body();
-            body.put("accessKey", accessKey);
-            if (keys != null) {
-                body.put("secretKey", secretKey(keys));
-            }
-            printKeys(this, client.post(PATH, body), keys);
+        protected Map<String, ?> computedFields() {
+            return keys == null ? Map.of() : Map.of("secretKey", secretKey(keys));
+        }
+
+        @Override
+        protected void show(JsonNode created) {
+            printKeys(this, created, keys);
         }
     }
 
@@ -220,7 +202,7 @@ public final class ClientUserCommand extends CommandGroup {
         }
 
         private Map<String, Object> user(String accessKey) {
-            Map<String, Object> user = permissions.body();
+            Map<String, Object> user = new HashMap<>(Arguments.of(permissions).values());
             user.put("accessKey", accessKey);
             return user;
         }
@@ -256,17 +238,15 @@ public final class ClientUserCommand extends CommandGroup {
                 "Changes the specified permissions of a client user.",
                 "NAME= removes a permission. Changes apply on every node within three seconds."
             })
-    static final class Change extends ConsoleCommand {
+    @Request(
+            route = "POST /client-users/{name}",
+            columns = {"accessKey", "administrator", "topics", "groups", "queues", "jmsTopics"})
+    static final class Change extends RequestCommand {
 
         @Parameters(paramLabel = "ACCESS_KEY", description = "Access key of the client user.")
-        private String accessKey = "";
+        String name = "";
 
-        @Mixin private Permissions permissions = new Permissions();
-
-        @Override
-        public void run(ApiClient client) {
-            printOne(client.post(path(accessKey), permissions.body()), USER);
-        }
+        @Mixin Permissions permissions = new Permissions();
     }
 
     @Command(name = "remove", description = "Removes a client user and invalidates its keys.")
@@ -291,7 +271,7 @@ public final class ClientUserCommand extends CommandGroup {
                 }
                 print(using, CLIENT);
             } else {
-                client.delete(path(accessKey));
+                client.delete("/client-users/" + ApiClient.encoded(accessKey));
             }
         }
     }

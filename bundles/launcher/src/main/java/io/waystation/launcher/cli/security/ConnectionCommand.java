@@ -2,15 +2,15 @@ package io.waystation.launcher.cli.security;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
-import io.waystation.apiclient.ApiClient;
 import io.waystation.launcher.cli.CommandGroup;
-import io.waystation.launcher.cli.ConsoleCommand;
 import io.waystation.launcher.cli.Request;
 import io.waystation.launcher.cli.RequestCommand;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+
+import java.util.Map;
 
 /** The {@code waystation connection} command and its subcommands. */
 @Command(
@@ -23,63 +23,63 @@ public final class ConnectionCommand extends CommandGroup {
             name = "list",
             description =
                     "Lists the remoting, JMS and gRPC connections, with their rates per second.")
-    static final class ListConnections extends ConsoleCommand {
+    @Request(
+            route = "GET /connections",
+            unsent = "order",
+            rows = "connections",
+            columns = {
+                "node",
+                "id",
+                "protocol",
+                "version",
+                "user",
+                "address",
+                "zone",
+                "tls",
+                "requestsPerSecond",
+                "bytesInPerSecond",
+                "bytesOutPerSecond",
+                "clientId"
+            })
+    static final class ListConnections extends RequestCommand {
 
         @Option(
                 names = "--filter",
                 paramLabel = "WORDS",
                 description =
                         "Shows only the connections that contain every word, such as 'jms east'.")
-        private String filter = "";
+        String filter = "";
 
         @Option(
                 names = "--order",
                 paramLabel = "ORDER",
                 defaultValue = "oldest",
                 description = "oldest, newest, requests, bytes-in or bytes-out (${DEFAULT-VALUE}).")
-        private String order = "";
+        String order = "";
 
         @Option(
                 names = "--offset",
                 paramLabel = "NUMBER",
                 defaultValue = "0",
                 description = "Connections to skip (${DEFAULT-VALUE}).")
-        private int offset;
+        int offset;
 
         @Option(
                 names = "--limit",
                 paramLabel = "NUMBER",
                 defaultValue = "100",
                 description = "Connections to show (${DEFAULT-VALUE}).")
-        private int limit;
+        int limit;
 
         @Override
-        public void run(ApiClient client) {
-            JsonNode page =
-                    client.get(
-                            "/connections?filter="
-                                    + ApiClient.encoded(filter)
-                                    + "&order="
-                                    + ApiClient.encoded(order.replace('-', '_'))
-                                    + "&offset="
-                                    + offset
-                                    + "&limit="
-                                    + limit);
+        protected Map<String, ?> computedFields() {
+            return Map.of("order", order.replace('-', '_'));
+        }
+
+        @Override
+        protected void show(JsonNode page) {
+            super.show(page);
             JsonNode rows = page.path("connections");
-            print(
-                    rows,
-                    "node",
-                    "id",
-                    "protocol",
-                    "version",
-                    "user",
-                    "address",
-                    "zone",
-                    "tls",
-                    "requestsPerSecond",
-                    "bytesInPerSecond",
-                    "bytesOutPerSecond",
-                    "clientId");
             if (rows.size() < page.path("total").asInt()) {
                 err().println(
                                 "Showing "

@@ -1,8 +1,8 @@
 package io.waystation.launcher.cli.security;
 
-import io.waystation.apiclient.ApiClient;
+import com.fasterxml.jackson.databind.JsonNode;
+
 import io.waystation.launcher.cli.CommandGroup;
-import io.waystation.launcher.cli.ConsoleCommand;
 import io.waystation.launcher.cli.DurationIn;
 import io.waystation.launcher.cli.Request;
 import io.waystation.launcher.cli.RequestCommand;
@@ -31,7 +31,6 @@ import java.util.Map;
             QuotaCommand.Delete.class
         })
 public final class QuotaCommand extends CommandGroup {
-    private static final String PATH = "/quotas";
 
     /** The options that say whose quota is meant. */
     static final class Subject {
@@ -50,12 +49,10 @@ public final class QuotaCommand extends CommandGroup {
                 description = "The consumer group.")
         private String group = "";
 
-        private String kind() {
-            return sender == null ? "CONSUME" : "SEND";
-        }
-
-        private String name() {
-            return sender == null ? group : sender;
+        Map<String, ?> fields() {
+            return sender == null
+                    ? Map.of("kind", "CONSUME", "name", group)
+                    : Map.of("kind", "SEND", "name", sender);
         }
     }
 
@@ -82,16 +79,27 @@ public final class QuotaCommand extends CommandGroup {
     @Command(
             name = "set",
             description = "Creates or replaces a rate limit. Omitted numbers are not in force.")
-    static final class Put extends ConsoleCommand {
+    @Request(
+            route = "PUT /quotas",
+            unsent = {"sender", "group"},
+            columns = {
+                "kind",
+                "name",
+                "topic",
+                "messagesPerSecond",
+                "backlogMessages",
+                "delaySeconds"
+            })
+    static final class Put extends RequestCommand {
         @Parameters(
                 paramLabel = "TOPIC",
                 description =
                         "Name of the topic or, with --sender, JMS destination; '*' for all"
                                 + " together.")
-        private String topic = "";
+        String topic = "";
 
         @ArgGroup(multiplicity = "1")
-        private Subject subject = new Subject();
+        Subject subject = new Subject();
 
         @Option(
                 names = "--rate",
@@ -99,46 +107,30 @@ public final class QuotaCommand extends CommandGroup {
                 description =
                         "Messages per second in each broker group. A topic in 3 broker groups gets"
                                 + " up to 3 times as many.")
-        private int rate;
+        int messagesPerSecond;
 
         @Option(
                 names = "--backlog",
                 paramLabel = "NUMBER",
                 description = "Unconsumed messages at which an alarm is raised.")
-        private int backlog;
+        int backlogMessages;
 
         @Option(
                 names = "--delay-seconds",
                 paramLabel = "NUMBER",
                 converter = DurationIn.Seconds.class,
                 description = "Age of the oldest unconsumed message at which an alarm is raised.")
-        private int delaySeconds;
+        int delaySeconds;
 
         @Override
-        public void run(ApiClient client) {
-            printOne(
-                    client.put(
-                            PATH,
-                            Map.of(
-                                    "kind",
-                                    subject.kind(),
-                                    "name",
-                                    subject.name(),
-                                    "topic",
-                                    topic,
-                                    "messagesPerSecond",
-                                    rate,
-                                    "backlogMessages",
-                                    backlog,
-                                    "delaySeconds",
-                                    delaySeconds)),
-                    "kind",
-                    "name",
-                    "topic",
-                    "messagesPerSecond",
-                    "backlogMessages",
-                    "delaySeconds");
-            if (rate > 0 && !isJson()) {
+        protected Map<String, ?> computedFields() {
+            return subject.fields();
+        }
+
+        @Override
+        protected void show(JsonNode quota) {
+            super.show(quota);
+            if (messagesPerSecond > 0 && !isJson()) {
                 err().println("Each broker group allows this rate separately.");
                 err().flush();
             }
@@ -146,23 +138,19 @@ public final class QuotaCommand extends CommandGroup {
     }
 
     @Command(name = "delete", description = "Deletes a rate limit.")
-    static final class Delete extends ConsoleCommand {
+    @Request(
+            route = "DELETE /quotas",
+            unsent = {"sender", "group"})
+    static final class Delete extends RequestCommand {
         @Parameters(paramLabel = "TOPIC", description = "Name of the topic, or '*'.")
-        private String topic = "";
+        String topic = "";
 
         @ArgGroup(multiplicity = "1")
-        private Subject subject = new Subject();
+        Subject subject = new Subject();
 
         @Override
-        public void run(ApiClient client) {
-            client.delete(
-                    PATH
-                            + "?kind="
-                            + subject.kind()
-                            + "&name="
-                            + ApiClient.encoded(subject.name())
-                            + "&topic="
-                            + ApiClient.encoded(topic));
+        protected Map<String, ?> computedFields() {
+            return subject.fields();
         }
     }
 }

@@ -9,7 +9,6 @@ import io.waystation.launcher.cli.OperationWait;
 import io.waystation.launcher.cli.Request;
 import io.waystation.launcher.cli.RequestCommand;
 import io.waystation.launcher.home.StartException;
-import io.waystation.launcher.node.StoredBackups;
 
 import org.jspecify.annotations.Nullable;
 
@@ -37,47 +36,38 @@ import java.util.Map;
             SecretsCommand.Dismiss.class
         })
 public final class SecretsCommand extends CommandGroup {
-    @Command(name = "status", description = "Shows which nodes have the key.")
-    @Request(route = "GET /secrets")
-    static final class Status extends RequestCommand {
 
+    /** Base class of commands whose response is the status. */
+    abstract static class StatusCommand extends RequestCommand {
         @Override
-        protected void show(JsonNode response) {
-            SecretsCommand.show(this, response);
+        protected void show(JsonNode status) {
+            SecretsCommand.show(this, status);
         }
     }
 
+    @Command(name = "status", description = "Shows which nodes have the key.")
+    @Request(route = "GET /secrets")
+    static final class Status extends StatusCommand {}
+
     /** A command that sends the recovery passphrase. */
-    abstract static class PassphraseCommand extends ConsoleCommand {
+    abstract static class PassphraseCommand extends StatusCommand {
         @Option(
                 names = "--passphrase-file",
                 paramLabel = "FILE",
                 required = true,
                 description = "File whose first line is the recovery passphrase.")
-        private Path file = Path.of("");
-
-        Map<String, String> body() {
-            return Map.of("passphrase", StoredBackups.readSecret(file));
-        }
+        Path passphrase = Path.of("");
     }
 
     @Command(name = "set-passphrase", description = "Sets or replaces the recovery passphrase.")
-    static final class SetPassphrase extends PassphraseCommand {
-        @Override
-        public void run(ApiClient client) {
-            show(this, client.put("/secrets/passphrase", body()));
-        }
-    }
+    @Request(route = "PUT /secrets/passphrase", secret = "passphrase")
+    static final class SetPassphrase extends PassphraseCommand {}
 
     @Command(
             name = "unlock",
             description = "Verifies the recovery passphrase, and gives the key to all nodes.")
-    static final class Unlock extends PassphraseCommand {
-        @Override
-        public void run(ApiClient client) {
-            show(this, client.post("/secrets/unlock", body()));
-        }
-    }
+    @Request(route = "POST /secrets/unlock", secret = "passphrase")
+    static final class Unlock extends PassphraseCommand {}
 
     /** A command that starts a rotation, and waits for it. */
     abstract static class RotateCommand extends RequestCommand {
@@ -109,21 +99,14 @@ public final class SecretsCommand extends CommandGroup {
     @Command(
             name = "rotate-key",
             description = "Encrypts the stored secrets with a new key, without downtime.")
-    @Request(
-            route = "POST /secrets/rotate-key",
-            unsent = {"noWait", "file"})
+    @Request(route = "POST /secrets/rotate-key", unsent = "noWait", secret = "passphrase")
     static final class RotateKey extends RotateCommand {
         @Option(
                 names = "--passphrase-file",
                 paramLabel = "FILE",
                 description =
                         "File whose first line is the recovery passphrase. Required if one is set.")
-        @Nullable Path file;
-
-        @Override
-        protected Map<String, ?> computedFields() {
-            return file == null ? Map.of() : Map.of("passphrase", StoredBackups.readSecret(file));
-        }
+        @Nullable Path passphrase;
     }
 
     @Command(
@@ -168,13 +151,7 @@ public final class SecretsCommand extends CommandGroup {
             name = "dismiss",
             description = "Ends the alarm about the features that stay off after 'discard'.")
     @Request(route = "POST /secrets/dismiss")
-    static final class Dismiss extends RequestCommand {
-
-        @Override
-        protected void show(JsonNode response) {
-            SecretsCommand.show(this, response);
-        }
-    }
+    static final class Dismiss extends StatusCommand {}
 
     private static void show(ConsoleCommand command, JsonNode status) {
         if (command.isJson()) {

@@ -3,8 +3,8 @@ package io.waystation.launcher.cli.cluster.config;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
-import io.waystation.apiclient.ApiClient;
-import io.waystation.launcher.cli.ConsoleCommand;
+import io.waystation.launcher.cli.Request;
+import io.waystation.launcher.cli.RequestCommand;
 import io.waystation.launcher.home.StartException;
 import io.waystation.launcher.text.Terminal;
 
@@ -20,13 +20,14 @@ import java.util.List;
             "Shows the settings of every scope, with the value in force and its origin.",
             "Without a key, it lists only values that somebody has set."
         })
-public final class EffectiveCommand extends ConsoleCommand {
+@Request(route = "GET /configuration/effective", unsent = "keys")
+public final class EffectiveCommand extends RequestCommand {
     @Parameters(paramLabel = "KEY", description = "Keys, or their beginnings, such as broker.")
-    private List<String> keys = List.of();
+    List<String> keys = List.of();
 
     @Override
-    public void run(ApiClient client) {
-        ObjectNode report = client.get("/configuration/effective").deepCopy();
+    protected void show(JsonNode response) {
+        ObjectNode report = response.deepCopy();
         List<JsonNode> selected =
                 report.path("settings").valueStream().filter(this::isSelected).toList();
         for (JsonNode problem : report.path("unknown")) {

@@ -1,10 +1,6 @@
 package io.waystation.launcher.cli.lifecycle.setup;
 
-import com.fasterxml.jackson.databind.JsonNode;
-
-import io.waystation.apiclient.ApiClient;
 import io.waystation.launcher.cli.CommandGroup;
-import io.waystation.launcher.cli.ConsoleCommand;
 import io.waystation.launcher.cli.DurationIn;
 import io.waystation.launcher.cli.Request;
 import io.waystation.launcher.cli.RequestCommand;
@@ -61,19 +57,17 @@ public final class JoinTokenCommand extends CommandGroup {
             name = "redeem",
             description =
                     "Gives this running node its cluster's secret, after it has missed a rotation.")
-    static final class Redeem extends ConsoleCommand {
+    @Request(route = "POST /join-tokens/redeem", unsent = "joinToken")
+    static final class Redeem extends RequestCommand {
         @Parameters(
                 paramLabel = "JOIN_TOKEN",
                 description = "A new token from another node; '-' reads it from standard input.")
-        private String joinToken = "";
+        String joinToken = "";
 
         @Override
-        public void run(ApiClient client) {
+        protected Map<String, ?> computedFields() {
             try {
-                JsonNode _ =
-                        client.post(
-                                "/join-tokens/redeem",
-                                Map.of("joinToken", JoinCommand.read(joinToken)));
+                return Map.of("joinToken", JoinCommand.read(joinToken));
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }

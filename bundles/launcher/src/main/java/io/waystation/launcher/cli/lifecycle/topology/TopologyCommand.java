@@ -2,8 +2,9 @@ package io.waystation.launcher.cli.lifecycle.topology;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
-import io.waystation.apiclient.ApiClient;
 import io.waystation.launcher.cli.ConsoleCommand;
+import io.waystation.launcher.cli.Request;
+import io.waystation.launcher.cli.RequestCommand;
 
 import picocli.CommandLine.Command;
 
@@ -11,10 +12,10 @@ import java.util.stream.Collectors;
 
 /** The command that prints the cluster topology. */
 @Command(name = "topology", description = "Shows the nodes, broker groups and name servers.")
-public final class TopologyCommand extends ConsoleCommand {
+@Request(route = "GET /topology")
+public final class TopologyCommand extends RequestCommand {
     @Override
-    public void run(ApiClient client) {
-        JsonNode topology = client.get("/topology");
+    protected void show(JsonNode topology) {
         if (isJson()) {
             print(topology);
             return;

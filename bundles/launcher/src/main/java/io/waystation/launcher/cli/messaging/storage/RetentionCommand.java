@@ -5,6 +5,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.waystation.apiclient.ApiClient;
 import io.waystation.launcher.cli.CommandGroup;
 import io.waystation.launcher.cli.ConsoleCommand;
+import io.waystation.launcher.cli.Request;
+import io.waystation.launcher.cli.RequestCommand;
 
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
@@ -57,13 +59,14 @@ public final class RetentionCommand extends CommandGroup {
             description =
                     "Shows a broker group's limits, disk use, a pause of age retention, and deleted"
                             + " unread messages. In a pipe, only --json has the limits.")
-    static final class Show extends ConsoleCommand {
+    @Request(route = "GET /broker-groups/{name}/retention")
+    static final class Show extends RequestCommand {
         @Parameters(paramLabel = "GROUP", description = "Broker group.")
-        private String group = "";
+        String name = "";
 
         @Override
-        public void run(ApiClient client) {
-            printOne(client.get(path(group)), isPiped() ? COLUMNS : TERMINAL_COLUMNS);
+        protected void show(JsonNode report) {
+            printOne(report, isPiped() ? COLUMNS : TERMINAL_COLUMNS);
         }
     }
 
@@ -106,28 +109,35 @@ public final class RetentionCommand extends CommandGroup {
         }
     }
 
+    /** Base class of commands that let a broker group's held retention continue. */
+    abstract static class Confirmation extends RequestCommand {
+        @Parameters(paramLabel = "GROUP", description = "Broker group.")
+        String name = "";
+
+        @ArgGroup(multiplicity = "1")
+        Consent consent = new Consent();
+
+        @Override
+        protected void show(JsonNode report) {
+            if (isPreview()) {
+                super.show(report);
+            } else {
+                printOne(report, COLUMNS);
+            }
+        }
+    }
+
     @Command(
             name = "confirm",
             description = {
                 "Confirms limits that a settings file, a restore or the other site has lowered.",
                 "Messages beyond them are then deleted, read or not."
             })
-    static final class Confirm extends ConsoleCommand {
-        @Parameters(paramLabel = "GROUP", description = "Broker group.")
-        private String group = "";
-
-        @ArgGroup(multiplicity = "1")
-        private Consent consent = new Consent();
-
-        @Override
-        public void run(ApiClient client) {
-            if (consent.yes) {
-                printOne(client.post(path(group) + "/confirm", Map.of()), COLUMNS);
-            } else {
-                printOne(client.get(path(group)), "group", "confirmUnread", "confirmBacklogs");
-            }
-        }
-    }
+    @Request(
+            route = "POST /broker-groups/{name}/retention/confirm",
+            previewRoute = "GET /broker-groups/{name}/retention",
+            previewColumns = {"group", "confirmUnread", "confirmBacklogs"})
+    static final class Confirm extends Confirmation {}
 
     @Command(
             name = "resume",
@@ -135,25 +145,9 @@ public final class RetentionCommand extends CommandGroup {
                 "Confirms the clock after a jump or long downtime.",
                 "Messages beyond the age limit are then deleted, read or not."
             })
-    static final class Resume extends ConsoleCommand {
-        @Parameters(paramLabel = "GROUP", description = "Broker group.")
-        private String group = "";
-
-        @ArgGroup(multiplicity = "1")
-        private Consent consent = new Consent();
-
-        @Override
-        public void run(ApiClient client) {
-            if (consent.yes) {
-                printOne(client.post(path(group) + "/resume", Map.of()), COLUMNS);
-            } else {
-                printOne(
-                        client.get(path(group)),
-                        "group",
-                        "pauseLeftMs",
-                        "resumeUnread",
-                        "resumeBacklogs");
-            }
-        }
-    }
+    @Request(
+            route = "POST /broker-groups/{name}/retention/resume",
+            previewRoute = "GET /broker-groups/{name}/retention",
+            previewColumns = {"group", "pauseLeftMs", "resumeUnread", "resumeBacklogs"})
+    static final class Resume extends Confirmation {}
 }

@@ -15,13 +15,14 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
+import java.util.HashMap;
 import java.util.Map;
-import java.util.TreeMap;
+import java.util.Objects;
 import java.util.stream.Collectors;
 
 /** The subcommands of {@code waystation retention} for topics. */
 final class TopicRetentionCommands {
-    private static final String PATH = "/topic-policies";
+
     private static final int NAMED_MAX = 5;
     private static final String[] EFFECT = {
         "topics", "messages", "bytes", "unread", "unreadBy", "unseenReaders"
@@ -110,13 +111,13 @@ final class TopicRetentionCommands {
             description =
                     "Shows the limits that apply to a topic. Those without a policy come from the"
                             + " broker group.")
-    static final class Limits extends ConsoleCommand {
+    @Request(route = "GET /topics/{name}/summary")
+    static final class Limits extends RequestCommand {
         @Parameters(paramLabel = "TOPIC", description = "Name of the topic.")
-        private String topic = "";
+        String name = "";
 
         @Override
-        public void run(ApiClient client) {
-            JsonNode summary = client.get("/topics/" + ApiClient.encoded(topic) + "/summary");
+        protected void show(JsonNode summary) {
             printReport(this, summary, "limits", "name", "value", "policy", "brokerGroups");
         }
     }
@@ -128,15 +129,19 @@ final class TopicRetentionCommands {
                 "Omitted limits stay, also those that came from a wider policy. An empty value"
                         + " removes one. Deleting any message needs --yes."
             })
-    static final class Put extends ConsoleCommand {
-        private final Map<String, String> limits = new TreeMap<>();
+    @Request(
+            route = "POST /topic-policies",
+            dryRun = "preview",
+            yes = "acceptLoss",
+            unsent = {"age", "size", "untilConsumed", "quota"})
+    static final class Put extends RequestCommand {
 
         @Parameters(
                 paramLabel = "PATTERN",
                 description = "Topic name, or a prefix followed by '*'.")
-        private String pattern = "";
+        String pattern = "";
 
-        @ArgGroup private RetentionCommand.Consent consent = new RetentionCommand.Consent();
+        @ArgGroup RetentionCommand.Consent consent = new RetentionCommand.Consent();
 
         @Option(
                 names = "--age",
@@ -144,7 +149,7 @@ final class TopicRetentionCommands {
                 description =
                         "Age at which messages are deleted, read or not, such as 30d, 2w, 1y or"
                                 + " unlimited.")
-        private @Nullable String age;
+        @Nullable String age;
 
         @Option(
                 names = "--size",
@@ -152,13 +157,13 @@ final class TopicRetentionCommands {
                 description =
                         "Size in each broker group above which a topic's oldest messages are"
                                 + " deleted, such as 10GB or unlimited.")
-        private @Nullable String size;
+        @Nullable String size;
 
         @Option(
                 names = "--until-consumed",
                 paramLabel = "TIME",
                 description = "Keeps messages until they are consumed and this old, such as 1h.")
-        private @Nullable String untilConsumed;
+        @Nullable String untilConsumed;
 
         @Option(
                 names = "--quota",
@@ -166,26 +171,21 @@ final class TopicRetentionCommands {
                 description =
                         "Size in each broker group at which a topic's sends are refused. Consumed"
                                 + " messages count until they are deleted.")
-        private @Nullable String quota;
+        @Nullable String quota;
 
         @Override
-        public void run(ApiClient client) {
-            add("age", age);
-            add("size", size);
-            add("untilConsumed", untilConsumed);
-            add("quota", quota);
-            JsonNode effect =
-                    client.post(
-                            PATH,
-                            Map.of(
-                                    "pattern",
-                                    pattern,
-                                    "limits",
-                                    limits,
-                                    "preview",
-                                    consent.isDryRun,
-                                    "acceptLoss",
-                                    consent.yes));
+        protected Map<String, ?> computedFields() {
+            Map<String, @Nullable String> limits = new HashMap<>();
+            limits.put("age", age);
+            limits.put("size", size);
+            limits.put("untilConsumed", untilConsumed);
+            limits.put("quota", quota);
+            limits.values().removeIf(Objects::isNull);
+            return Map.of("limits", limits);
+        }
+
+        @Override
+        protected void show(JsonNode effect) {
             printOne(effect, EFFECT);
             explain(this, effect);
             conclude(this, consent, "The policy is set.");
@@ -207,33 +207,20 @@ final class TopicRetentionCommands {
                 err().flush();
             }
         }
-
-        private void add(String name, @Nullable String value) {
-            if (value != null) {
-                limits.put(name, value);
-            }
-        }
     }
 
     @Command(
             name = "delete",
             description = "Deletes a topic policy. If that deletes any message, it needs --yes.")
-    static final class Delete extends ConsoleCommand {
+    @Request(route = "DELETE /topic-policies", dryRun = "preview", yes = "acceptLoss")
+    static final class Delete extends RequestCommand {
         @Parameters(paramLabel = "PATTERN", description = "Pattern of the policy.")
-        private String pattern = "";
+        String pattern = "";
 
-        @ArgGroup private RetentionCommand.Consent consent = new RetentionCommand.Consent();
+        @ArgGroup RetentionCommand.Consent consent = new RetentionCommand.Consent();
 
         @Override
-        public void run(ApiClient client) {
-            JsonNode effect =
-                    client.delete(
-                            "%s?pattern=%s&preview=%s&acceptLoss=%s"
-                                    .formatted(
-                                            PATH,
-                                            ApiClient.encoded(pattern),
-                                            consent.isDryRun,
-                                            consent.yes));
+        protected void show(JsonNode effect) {
             printOne(effect, EFFECT);
             explain(this, effect);
             conclude(this, consent, "The policy is deleted.");
@@ -272,13 +259,13 @@ final class TopicRetentionCommands {
             name = "removals",
             description =
                     "Shows how many messages have left a topic, how many were unread, and why.")
-    static final class Removals extends ConsoleCommand {
+    @Request(route = "GET /topics/{name}/removals")
+    static final class Removals extends RequestCommand {
         @Parameters(paramLabel = "TOPIC", description = "Name of the topic, which may be deleted.")
-        private String topic = "";
+        String name = "";
 
         @Override
-        public void run(ApiClient client) {
-            JsonNode report = client.get("/topics/" + ApiClient.encoded(topic) + "/removals");
+        protected void show(JsonNode report) {
             printReport(
                     this,
                     report,
@@ -298,13 +285,13 @@ final class TopicRetentionCommands {
             description =
                     "Counts a topic's scheduled messages, and lists the first 100 of each broker"
                             + " group.")
-    static final class Scheduled extends ConsoleCommand {
+    @Request(route = "GET /topics/{name}/scheduled")
+    static final class Scheduled extends RequestCommand {
         @Parameters(paramLabel = "TOPIC", description = "Name of the topic, which may be deleted.")
-        private String topic = "";
+        String name = "";
 
         @Override
-        public void run(ApiClient client) {
-            JsonNode listing = client.get(scheduledPath(topic));
+        protected void show(JsonNode listing) {
             if (isJson()) {
                 printOne(listing);
                 return;
@@ -333,7 +320,7 @@ final class TopicRetentionCommands {
 
         @Override
         public void run(ApiClient client) {
-            String path = scheduledPath(topic);
+            String path = "/topics/" + ApiClient.encoded(topic) + "/scheduled";
             JsonNode listing = client.get(path);
             printOne(
                     consent.yes
@@ -348,9 +335,5 @@ final class TopicRetentionCommands {
             }
             conclude(this, consent, "The scheduled messages are discarded.");
         }
-    }
-
-    private static String scheduledPath(String topic) {
-        return "/topics/" + ApiClient.encoded(topic) + "/scheduled";
     }
 }

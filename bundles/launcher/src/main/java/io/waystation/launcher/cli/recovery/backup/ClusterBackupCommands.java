@@ -249,10 +249,11 @@ final class ClusterBackupCommands {
     @Command(
             name = "status",
             description = "Shows the newest verified cluster backup of each broker group.")
-    static final class Status extends ConsoleCommand {
+    @Request(route = "GET /cluster-backups")
+    static final class Status extends RequestCommand {
         @Override
-        public void run(ApiClient client) {
-            JsonNode groups = client.get(PATH).path("groups");
+        protected void show(JsonNode status) {
+            JsonNode groups = status.path("groups");
             for (JsonNode group : groups) {
                 long takenMs = group.path("takenMs").asLong();
                 ((ObjectNode) group)
