@@ -1,7 +1,9 @@
 package io.waystation.client;
 
+import io.waystation.wire.CodedMessage;
 import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.RequestCode;
+import io.waystation.wire.ResponseCode;
 import io.waystation.wire.Serialization;
 import io.waystation.wire.WaystationRequestCode;
 import io.waystation.wire.body.BrokerData;
@@ -36,9 +38,9 @@ import java.util.function.UnaryOperator;
 
 /**
  * Administers topics, consumer groups and messages. Each method blocks until all of its requests
- * have been answered. An operation on several brokers contacts them one after another and stops at
- * the first failure. If a request that changes something gets no response, it fails with {@link
- * Failure#UNCERTAIN} and is not retried. Thread-safe.
+ * have been answered. An operation reads from all brokers at once, but changes them one after
+ * another and stops at the first failure. If a request that changes something gets no response, it
+ * fails with {@link Failure#UNCERTAIN} and is not retried. Thread-safe.
  *
  * <p>A change waits through an election. It is refused before it has any effect if a broker group
  * that it may concern is still {@linkplain GroupCalls unknown}; only a new topic is created in the
@@ -68,7 +70,7 @@ public final class Admin {
             @Nullable UnknownGroups report) {
         this.core = core;
         this.consent = consent;
-        groups = new GroupCalls(this, requiresAll, report);
+        groups = new GroupCalls(this, core.options().groupExecutor(), requiresAll, report);
         topics = new TopicAdmin(this, core);
         consumerGroups = new ConsumerGroupAdmin(this, core);
         messages = new StoredMessages(this, core, topics);
@@ -120,43 +122,6 @@ public final class Admin {
     }
 
     /**
-     * Returns the number of messages that a broker holds in all topics, including retry and
-     * dead-letter topics. Returns -1 if the broker does not report it, like RocketMQ.
-     *
-     * @param address the broker's address, as {@code host:port}
-     */
-    public long messageCount(String address) {
-        RemotingCommand request =
-                request(RequestCode.GET_BROKER_RUNTIME_INFO).add("messageCount", true);
-        return Long.parseLong(runtime(address, request).getOrDefault("waystation.messages", "-1"));
-    }
-
-    /**
-     * Returns a broker's runtime information together with its per-zone traffic in the last hour.
-     * Traffic is counted for local-first topics, which keep messages in the client's zone. Each
-     * traffic entry maps {@code topic@zone} to the numbers of messages written and read. Waystation
-     * only.
-     *
-     * @param address the broker's address, as {@code host:port}
-     */
-    public Map<String, String> zoneTraffic(String address) {
-        return runtime(
-                address, request(RequestCode.GET_BROKER_RUNTIME_INFO).add("zoneTraffic", true));
-    }
-
-    /**
-     * Returns a broker's runtime information plus one entry for each client that sent a heartbeat
-     * in the last 90 seconds. The key is {@code "client "} followed by the client id. The value is
-     * the client's address, its access key and the reason why access control rejects it, separated
-     * by tabs. No clients are listed unless client users are defined. Waystation only.
-     *
-     * @param address {@code host:port}
-     */
-    public Map<String, String> clients(String address) {
-        return runtime(address, request(RequestCode.GET_BROKER_RUNTIME_INFO).add("clients", true));
-    }
-
-    /**
      * Sends a retention command to a master and returns its retention status. Waystation only.
      *
      * @param action {@code status} to change nothing, {@code release} to free disk space by
@@ -184,6 +149,46 @@ public final class Admin {
         RemotingCommand request = request(WaystationRequestCode.CONTROL_RETENTION);
         fields.forEach(request::add);
         return runtime(address, request.add("action", action));
+    }
+
+    /**
+     * Sends one of the calls with which Waystation's management asks a replica. Their names and
+     * encodings are internal; applications use the HTTP API.
+     *
+     * @param decoder throws an {@code IllegalArgumentException} for a response that it cannot read
+     * @throws WaystationException ({@code UNAVAILABLE}) if the replica does not know the call, or
+     *     the decoder cannot read the response
+     */
+    public <T> T call(String address, String name, byte[] body, Function<byte[], T> decoder) {
+        RemotingCommand request =
+                request(WaystationRequestCode.CALL)
+                        .add(WaystationRequestCode.CALL_FIELD, name)
+                        .withBody(body);
+        byte[] response;
+        try {
+            response = invoke(address, request, RemotingCommand::bodyBytes);
+        } catch (WaystationException e) {
+            throw e.responseCode() == ResponseCode.REQUEST_CODE_NOT_SUPPORTED
+                    ? ofAnotherRelease(address, e)
+                    : e;
+        }
+        try {
+            return decoder.apply(response);
+        } catch (IllegalArgumentException e) {
+            throw ofAnotherRelease(address, e);
+        }
+    }
+
+    private static WaystationException ofAnotherRelease(String address, RuntimeException cause) {
+        return new WaystationException(
+                Failure.UNAVAILABLE,
+                ResponseCode.REQUEST_CODE_NOT_SUPPORTED,
+                CodedMessage.of(
+                        "BROKER_OTHER_RELEASE",
+                        "The broker at {0} runs another release. Try again when all nodes have been"
+                                + " upgraded",
+                        address),
+                cause);
     }
 
     private Map<String, String> runtime(String address, RemotingCommand request) {

@@ -11,6 +11,7 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 /** Client options. Not thread-safe; do not change them after {@link Waystation#connect}. */
@@ -27,6 +28,8 @@ public final class ClientOptions {
     private int callbackThreads = 2;
     private boolean trace;
     private boolean ownBrokersOnly;
+    private Executor groupExecutor =
+            task -> ClientCore.threadFactory("waystation-admin").newThread(task).start();
     private @Nullable String zone;
     private TlsOptions tls = TlsOptions.disabled();
     private Supplier<Optional<Credentials>> credentials = Optional::empty;
@@ -160,6 +163,15 @@ public final class ClientOptions {
     }
 
     /**
+     * Sets where {@link Admin} waits for each broker group when it asks several at once. The
+     * executor must start every task immediately. The default starts a daemon thread for each.
+     */
+    public ClientOptions groupExecutor(Executor executor) {
+        groupExecutor = executor;
+        return this;
+    }
+
+    /**
      * Adds an interceptor for all producers and consumers of the client, such as {@link
      * OpenTelemetryInterceptor}. Interceptors are called in the order in which they were added.
      */
@@ -170,6 +182,10 @@ public final class ClientOptions {
 
     List<Interceptor> interceptors() {
         return interceptors;
+    }
+
+    Executor groupExecutor() {
+        return groupExecutor;
     }
 
     boolean isOwnBrokersOnly() {

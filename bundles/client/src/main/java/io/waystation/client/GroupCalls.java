@@ -1,6 +1,7 @@
 package io.waystation.client;
 
 import io.waystation.wire.CodedMessage;
+import io.waystation.wire.ResponseCode;
 import io.waystation.wire.body.BrokerData;
 import io.waystation.wire.body.ClusterInfo;
 
@@ -11,17 +12,22 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Sends a request to the master of each broker group, one after another. It covers all groups of
- * the cluster's topology, including those that are down. RocketMQ's name servers, and those of
+ * Sends a request to the masters of all broker groups at once, so that silent ones cost one timeout
+ * together. The request's function therefore runs on several threads. It covers all groups of the
+ * cluster's topology, including those that are down. RocketMQ's name servers, and those of
  * Waystation before 1.2.0, report only groups with a running replica.
  *
  * <p>A group is <i>unknown</i> if it has no master, or if its master does not respond. Any other
@@ -35,11 +41,14 @@ public final class GroupCalls {
     private static final Long MASTER = 0L;
 
     private final Admin admin;
+    private final Executor executor;
     final boolean requiresAll;
     final @Nullable UnknownGroups report;
 
-    GroupCalls(Admin admin, boolean requiresAll, @Nullable UnknownGroups report) {
+    GroupCalls(
+            Admin admin, Executor executor, boolean requiresAll, @Nullable UnknownGroups report) {
         this.admin = admin;
+        this.executor = executor;
         this.requiresAll = requiresAll;
         this.report = report;
     }
@@ -251,6 +260,7 @@ public final class GroupCalls {
             failures.clear();
             withoutMaster.clear();
             boolean mayRecover = false;
+            Map<String, FutureTask<R>> calls = new TreeMap<>();
             for (String group : only == null ? routes.keySet() : only) {
                 if (responses.containsKey(group)) {
                     continue;
@@ -258,7 +268,8 @@ public final class GroupCalls {
                 BrokerData route = routes.get(group);
                 String master = route == null ? null : route.addresses().get(MASTER);
                 if (master != null) {
-                    mayRecover |= call(new GroupTopics(admin, group, master));
+                    GroupTopics topics = new GroupTopics(admin, group, master);
+                    calls.put(group, new FutureTask<>(() -> request.apply(topics)));
                 } else {
                     failures.put(group, noMaster(group));
                     withoutMaster.add(group);
@@ -268,30 +279,63 @@ public final class GroupCalls {
                                             < ELECTION_MS_MAX;
                 }
             }
-            return mayRecover;
+            calls.values().forEach(calls.size() == 1 ? FutureTask::run : executor::execute);
+            return collect(calls) || mayRecover;
         }
 
-        /** Returns whether the request has failed in a way that permits repeating it. */
-        private boolean call(GroupTopics master) {
-            try {
-                responses.put(master.name(), request.apply(master));
-                return false;
-            } catch (WaystationException e) {
-                if (!NameServers.isServerFailure(e.failure())) {
-                    throw e;
+        /**
+         * Waits for all calls, so that none outlives a refusal. Returns whether one has failed in a
+         * way that permits repeating it.
+         */
+        private boolean collect(Map<String, FutureTask<R>> calls) {
+            List<Throwable> errors = new ArrayList<>();
+            boolean mayRecover = false;
+            for (Map.Entry<String, FutureTask<R>> call : calls.entrySet()) {
+                try {
+                    responses.put(call.getKey(), call.getValue().get());
+                } catch (ExecutionException e) {
+                    Throwable cause = Objects.requireNonNull(e.getCause());
+                    if (isOutage(cause)) {
+                        failures.put(call.getKey(), (WaystationException) cause);
+                        mayRecover |= isRepeatable((WaystationException) cause);
+                    } else {
+                        errors.add(cause);
+                    }
+                } catch (InterruptedException e) {
+                    calls.values().forEach(each -> each.cancel(true));
+                    throw interrupted(Failure.UNCERTAIN, calls.keySet());
                 }
-                failures.put(master.name(), e);
-                return wait == Wait.WHILE_UNKNOWN || e.failure() == Failure.UNAVAILABLE;
             }
+            if (errors.isEmpty()) {
+                return mayRecover;
+            }
+            if (errors.get(0) instanceof Error) {
+                throw (Error) errors.get(0);
+            }
+            throw (RuntimeException) errors.get(0);
+        }
+
+        private boolean isOutage(Throwable cause) {
+            return cause instanceof WaystationException
+                    && NameServers.isServerFailure(((WaystationException) cause).failure());
+        }
+
+        /** No election helps a master that runs another release. */
+        private boolean isRepeatable(WaystationException outage) {
+            return outage.responseCode() != ResponseCode.REQUEST_CODE_NOT_SUPPORTED
+                    && (wait == Wait.WHILE_UNKNOWN || outage.failure() == Failure.UNAVAILABLE);
+        }
+
+        private WaystationException interrupted(Failure failure, Set<String> groups) {
+            Thread.currentThread().interrupt();
+            return new WaystationException(failure, "interrupted while waiting for " + groups);
         }
 
         private void pause() {
             try {
                 Thread.sleep(RETRY_MS);
             } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                throw new WaystationException(
-                        Failure.UNAVAILABLE, "interrupted while waiting for " + failures.keySet());
+                throw interrupted(Failure.UNAVAILABLE, failures.keySet());
             }
         }
     }

@@ -290,52 +290,6 @@ public final class GroupTopics {
         return ranges;
     }
 
-    /**
-     * Returns the oldest message that a consumer group has not finished in each queue. Waystation
-     * only.
-     *
-     * @return by topic and queue id: the offset, the store time in epoch milliseconds, and the id
-     *     of the queue's consumer if it is known. Spaces separate the parts
-     */
-    public Map<String, String> queueHeads(String consumerGroup) {
-        return table(
-                Admin.request(WaystationRequestCode.LIST_QUEUE_HEADS)
-                        .add("consumerGroup", consumerGroup));
-    }
-
-    /**
-     * Moves one of the {@link #queueHeads} to the group's dead letters. Fails with the response
-     * code {@code NO_MESSAGE} for any other message. Waystation only.
-     */
-    public void skip(String consumerGroup, String topic, int queueId, long offset) {
-        admin.update(
-                master,
-                queueRequest(WaystationRequestCode.SKIP_MESSAGE, consumerGroup, queueId)
-                        .add("topic", topic)
-                        .add("offset", offset));
-    }
-
-    /**
-     * Makes a group's unacknowledged POP messages in a queue visible. Fails with the response code
-     * {@code NO_MESSAGE} if there are none. Waystation only.
-     */
-    public void release(String consumerGroup, String topic, int queueId) {
-        admin.update(
-                master,
-                queueRequest(WaystationRequestCode.RELEASE_DELIVERIES, consumerGroup, queueId)
-                        .add("topic", topic));
-    }
-
-    /**
-     * Returns the consumer groups that have unfinished messages. Waystation only.
-     *
-     * @return by group: the age of the oldest such message in milliseconds, a space, and the number
-     *     of members, which is -1 while they may be reconnecting after an election
-     */
-    public Map<String, String> consumerDelays() {
-        return table(Admin.request(WaystationRequestCode.LIST_CONSUMER_DELAYS));
-    }
-
     private static RemotingCommand queueRequest(int code, String consumerGroup, int queueId) {
         return Admin.request(code).add("consumerGroup", consumerGroup).add("queueId", queueId);
     }
@@ -347,17 +301,6 @@ public final class GroupTopics {
 
     private Map<String, String> table(RemotingCommand request) {
         return admin.invoke(master, request, response -> TextTable.decode(response.bodyBytes()));
-    }
-
-    /** Returns the progress of draining this broker group before its deletion. Waystation only. */
-    public DrainStatus drainStatus() {
-        return admin.invoke(
-                master,
-                Admin.request(RequestCode.GET_BROKER_RUNTIME_INFO).add("drainStatus", true),
-                response ->
-                        new DrainStatus(
-                                response.optionalBoolean("draining", false),
-                                response.optionalBoolean("jmsData", false)));
     }
 
     private Map<MessageQueue, TopicOffset> queues(String topic) {

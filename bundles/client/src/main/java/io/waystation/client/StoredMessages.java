@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiFunction;
 
 /** Looks up and republishes stored messages for {@link Admin}. Thread-safe. */
@@ -40,7 +41,7 @@ final class StoredMessages {
         } catch (RuntimeException e) {
             throw new IllegalArgumentException("not a broker's message id: " + brokerMessageId, e);
         }
-        List<WaystationException> refusals = new ArrayList<>();
+        List<WaystationException> refusals = new CopyOnWriteArrayList<>();
         GroupCalls groups = admin.brokerGroups();
         GroupOutcomes<Optional<ReceivedMessage>> found =
                 groups.callAll(group -> view(group, id, brokerMessageId, refusals));

@@ -29,10 +29,12 @@ import java.util.SortedMap;
 import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 
 /** Changes and measures topics for {@link Admin}. Thread-safe. */
 final class TopicAdmin {
@@ -131,12 +133,12 @@ final class TopicAdmin {
         Map<String, TopicConfig> planned = new TreeMap<>();
         targets.forEach(group -> planned.put(group, desired.apply(group)));
         admin.consent().require(() -> hiddenBy(planned, current));
-        List<TopicConfig> stored = new ArrayList<>();
+        Set<String> stored = ConcurrentHashMap.newKeySet();
         Consumer<GroupTopics> step =
                 group -> {
                     TopicConfig settings = Objects.requireNonNull(planned.get(group.name()));
                     if (put(group, settings, current.get(group.name()), avoidsWeaker)) {
-                        stored.add(settings);
+                        stored.add(group.name());
                     }
                 };
         GroupCalls groups = admin.brokerGroups();
@@ -146,7 +148,10 @@ final class TopicAdmin {
         } else {
             groups.change(targets, step);
         }
-        return stored;
+        return targets.stream()
+                .filter(stored::contains)
+                .map(planned::get)
+                .collect(Collectors.toList());
     }
 
     /** Counts the unread messages in the queues that consumers can read now, but not afterwards. */

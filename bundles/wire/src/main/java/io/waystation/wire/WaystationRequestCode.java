@@ -20,15 +20,6 @@ public final class WaystationRequestCode {
     /** The request that marks dead letters as processed. */
     public static final int MARK_DEAD_LETTERS = 21613;
 
-    /** The request for a consumer group's next message and consumer in each queue. */
-    public static final int LIST_QUEUE_HEADS = 21614;
-
-    /** The request that moves a consumer group's next message in a queue to its dead letters. */
-    public static final int SKIP_MESSAGE = 21615;
-
-    /** The request for the time lag of every consumer group. */
-    public static final int LIST_CONSUMER_DELAYS = 21616;
-
     /**
      * The request that lists the topics and consumer groups that can be undeleted. The response is
      * a text table. Its key {@code windowMs} says how long a deletion made now could be undone.
@@ -56,9 +47,6 @@ public final class WaystationRequestCode {
      */
     public static final int KEEP_DELIVERIES = 21645;
 
-    /** The request that makes a consumer group's unacknowledged POP messages in a queue visible. */
-    public static final int RELEASE_DELIVERIES = 21646;
-
     /**
      * The request for the number of {@code messages} that a {@code consumerGroup} has not consumed
      * in a {@code topic} and its POP retry topics.
@@ -70,6 +58,15 @@ public final class WaystationRequestCode {
      * {@code limit} topics and JMS destinations whose names contain the field {@code name}.
      */
     public static final int STORAGE_USAGE = 21650;
+
+    /**
+     * The request that carries one of management's calls, whose name is in {@link #CALL_FIELD}. The
+     * bodies are internal.
+     */
+    public static final int CALL = 21660;
+
+    /** The header field with the name of a {@link #CALL}. */
+    public static final String CALL_FIELD = "call";
 
     /** The header field that marks an offset commit as an operator's reset, which is audited. */
     public static final String RESET_FIELD = "waystationReset";

@@ -1,12 +1,13 @@
 package io.waystation.broker.acl;
 
 import io.waystation.broker.group.format.Names;
+import io.waystation.internal.call.ReplicaCalls.Client;
 import io.waystation.spi.env.NodeClock;
 import io.waystation.spi.text.Text;
 
 import java.net.InetSocketAddress;
+import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
@@ -23,7 +24,7 @@ public final class SeenClients {
     private final NodeClock clock;
     private final Map<String, Seen> byId = new ConcurrentHashMap<>();
 
-    private record Seen(String description, String refusalCodes, long atNs) {}
+    private record Seen(Client client, long atNs) {}
 
     public SeenClients(NodeClock clock) {
         this.clock = clock;
@@ -38,13 +39,9 @@ public final class SeenClients {
     void recordHeartbeat(String clientId, InetSocketAddress from, String accessKey, Text refusal) {
         String id = Names.printable(clientId);
         if (byId.size() < CLIENTS_MAX || byId.containsKey(id)) {
-            String description =
-                    String.join(
-                            "\t",
-                            from.getAddress().getHostAddress(),
-                            Names.printable(accessKey),
-                            refusal.toString());
-            byId.put(id, new Seen(description, refusal.codes(), clock.monotonicNs()));
+            String address = from.getAddress().getHostAddress();
+            Client client = new Client(id, address, Names.printable(accessKey), refusal);
+            byId.put(id, new Seen(client, clock.monotonicNs()));
         }
     }
 
@@ -53,19 +50,7 @@ public final class SeenClients {
         byId.values().removeIf(seen -> nowNs - seen.atNs > EXPIRY_NS);
     }
 
-    /**
-     * Returns one entry per client. The key is {@code "client "} followed by the client id; the
-     * value is the tab-separated address, access key and rejection reason. Another entry has that
-     * reason's codes, under a prefix that earlier releases skip.
-     */
-    public Map<String, String> describe() {
-        Map<String, String> all = new TreeMap<>();
-        byId.forEach((id, seen) -> {
-            all.put("client " + id, seen.description);
-            if (!seen.refusalCodes.isEmpty()) {
-                all.put("waystation.refusalCodes " + id, seen.refusalCodes);
-            }
-        });
-        return all;
+    public List<Client> list() {
+        return byId.values().stream().map(Seen::client).toList();
     }
 }

@@ -1,8 +1,10 @@
 package io.waystation.broker.audit;
 
 import io.waystation.broker.acl.RequestSignatures;
+import io.waystation.broker.remoting.CallTable;
 import io.waystation.internal.access.ClientAccess;
 import io.waystation.internal.access.ClientChange;
+import io.waystation.internal.call.AuditEntry;
 import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.RequestCode;
 import io.waystation.wire.ResponseCode;
@@ -56,20 +58,26 @@ public final class AuditFilter implements RequestHandler {
 
     private final String brokerGroup;
     private final ClientAccess access;
+    private final CallTable calls;
     private final RequestHandler next;
     private final AuditedOperations operations = new AuditedOperations();
 
-    public AuditFilter(String brokerGroup, ClientAccess access, RequestHandler next) {
+    public AuditFilter(
+            String brokerGroup, ClientAccess access, CallTable calls, RequestHandler next) {
         this.brokerGroup = brokerGroup;
         this.access = access;
+        this.calls = calls;
         this.next = next;
     }
 
     @Override
     public void handle(RemotingChannel channel, RemotingCommand request) throws Exception {
         JmsChange jms = request.code() == JmsOperation.MANAGE.code() ? JmsChange.of(request) : null;
-        String action = jms == null ? action(request) : jms.action();
-        if (action == null) {
+        AuditEntry change =
+                jms == null
+                        ? changeOf(request)
+                        : new AuditEntry(jms.action(), jms.target(), jms.arguments());
+        if (change == null) {
             next.handle(channel, request);
             return;
         }
@@ -77,14 +85,12 @@ public final class AuditFilter implements RequestHandler {
         // sent.
         String user = RequestSignatures.verifiedUser(channel, request, access);
         String address = channel.remoteAddress().getHostString();
-        String target = shorten(jms == null ? target(request) : jms.target());
-        String details =
-                shorten(
-                        jms == null
-                                ? details(request)
-                                : ("brokerGroup=" + brokerGroup + " " + jms.arguments()).strip());
+        String target = shorten(change.target());
+        String details = shorten(("brokerGroup=" + brokerGroup + " " + change.details()).strip());
         Function<String, ClientChange> entry =
-                error -> new ClientChange(user, address, action, target, details, shorten(error));
+                error ->
+                        new ClientChange(
+                                user, address, change.action(), target, details, shorten(error));
         Consumer<RemotingCommand> audit =
                 response -> {
                     if (jms != null) {
@@ -118,6 +124,13 @@ public final class AuditFilter implements RequestHandler {
         }
     }
 
+    private @Nullable AuditEntry changeOf(RemotingCommand request) {
+        String action = action(request);
+        return action == null
+                ? calls.auditOf(request)
+                : new AuditEntry(action, target(request), details(request));
+    }
+
     private static @Nullable String action(RemotingCommand request) {
         return switch (request.code()) {
             case RequestCode.UPDATE_AND_CREATE_TOPIC, RequestCode.UPDATE_AND_CREATE_TOPIC_LIST ->
@@ -139,8 +152,6 @@ public final class AuditFilter implements RequestHandler {
                             ? null
                             : "REDELIVER_DEAD_LETTERS";
             case WaystationRequestCode.MARK_DEAD_LETTERS -> "MARK_DEAD_LETTERS";
-            case WaystationRequestCode.SKIP_MESSAGE -> "SKIP_MESSAGE";
-            case WaystationRequestCode.RELEASE_DELIVERIES -> "RELEASE_MESSAGES";
             case WaystationRequestCode.CONTROL_RETENTION ->
                     switch (request.optionalText("action", "")) {
                         case "status",
@@ -178,8 +189,8 @@ public final class AuditFilter implements RequestHandler {
      * Returns the audited arguments and the start of the body. The body is not parsed, because it
      * may be large and the client may not be authenticated.
      */
-    private String details(RemotingCommand request) {
-        StringJoiner details = new StringJoiner(" ").add("brokerGroup=" + brokerGroup);
+    private static String details(RemotingCommand request) {
+        StringJoiner details = new StringJoiner(" ");
         ARGUMENTS.stream()
                 .filter(request::has)
                 .forEach(name -> details.add(name + "=" + request.optionalText(name)));

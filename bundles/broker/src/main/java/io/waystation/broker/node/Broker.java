@@ -19,6 +19,7 @@ import io.waystation.broker.site.OpenReplica;
 import io.waystation.broker.stats.Traffic;
 import io.waystation.internal.access.ClientAccess;
 import io.waystation.internal.mastership.NoController;
+import io.waystation.internal.status.BrokerStatus;
 import io.waystation.internal.store.GroupStore;
 import io.waystation.spi.Term;
 import io.waystation.spi.WaystationException;
@@ -40,7 +41,6 @@ import org.slf4j.LoggerFactory;
 
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -316,8 +316,8 @@ public final class Broker implements AutoCloseable {
         return !isStopping;
     }
 
-    CompletableFuture<Map<String, String>> runtime() {
-        return services.runtime().status();
+    CompletableFuture<BrokerStatus> readStatus() {
+        return services.runtime().readStatus();
     }
 
     boolean hasRoute() {

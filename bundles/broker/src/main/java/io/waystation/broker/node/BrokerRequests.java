@@ -4,6 +4,7 @@ import io.waystation.broker.group.GroupEngine;
 import io.waystation.broker.limits.ClientCompatibility;
 import io.waystation.broker.probe.ProbeProcessor;
 import io.waystation.broker.remoting.BrokerContext;
+import io.waystation.broker.remoting.CallTable;
 import io.waystation.broker.remoting.admin.BacklogProcessor;
 import io.waystation.broker.remoting.admin.DeadLetterProcessor;
 import io.waystation.broker.remoting.admin.MemberProcessor;
@@ -31,6 +32,7 @@ import io.waystation.broker.remoting.produce.SendProcessor;
 import io.waystation.broker.remoting.produce.TransactionProcessor;
 import io.waystation.broker.remoting.session.SessionProcessor;
 import io.waystation.broker.remoting.session.Sessions;
+import io.waystation.internal.call.PreviousRelease;
 import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.RequestCode;
 import io.waystation.wire.ResponseCode;
@@ -69,10 +71,11 @@ final class BrokerRequests implements RequestHandler {
     private final ReplicationProcessor replication;
     private final JmsProcessor jms;
     private final DeadLetterProcessor deadLetters;
-    private final QueueHeadProcessor heads;
+    private final CallTable calls;
 
     BrokerRequests(
             GroupEngine engine,
+            CallTable calls,
             BrokerContext context,
             Sessions sessions,
             SessionProcessor heartbeats,
@@ -126,11 +129,13 @@ final class BrokerRequests implements RequestHandler {
                                 context));
         this.deadLetters =
                 new DeadLetterProcessor(context, engine.sends(), engine.deadLetters(), sessions);
-        this.heads =
-                new QueueHeadProcessor(
-                        context, sessions, backlogs, engine.skips(), engine.resets());
         this.pops = pops;
         this.assignments = new AssignmentProcessor(context, engine.pops(), sessions);
+        this.calls = calls;
+        runtime.serve(calls);
+        pops.serve(calls);
+        new QueueHeadProcessor(context, sessions, backlogs, engine.skips(), engine.resets())
+                .serve(calls);
     }
 
     @Override
@@ -205,9 +210,9 @@ final class BrokerRequests implements RequestHandler {
             case RequestCode.BATCH_ACK_MESSAGE -> pops.acknowledgeBatch(channel, request);
             case RequestCode.CHANGE_MESSAGE_INVISIBLETIME -> pops.changeInvisible(channel, request);
             case WaystationRequestCode.KEEP_DELIVERIES -> pops.keep(channel, request);
-            case WaystationRequestCode.RELEASE_DELIVERIES -> pops.release(channel, request);
             case RequestCode.QUERY_ASSIGNMENT -> assignQueues(channel, request);
             case RequestCode.SET_MESSAGE_REQUEST_MODE -> assignments.setMode(channel, request);
+            case WaystationRequestCode.CALL -> calls.handle(channel, request);
             default -> dispatchConfiguration(channel, request);
         }
     }
@@ -265,7 +270,6 @@ final class BrokerRequests implements RequestHandler {
             case WaystationRequestCode.REDELIVER_DEAD_LETTERS ->
                     deadLetters.redeliver(channel, request);
             case WaystationRequestCode.MARK_DEAD_LETTERS -> deadLetters.mark(channel, request);
-            case WaystationRequestCode.SKIP_MESSAGE -> heads.skip(channel, request);
             case RequestCode.CLONE_GROUP_OFFSET -> offsetResets.copy(channel, request);
             default -> dispatchQuery(channel, request);
         }
@@ -293,8 +297,6 @@ final class BrokerRequests implements RequestHandler {
             case WaystationRequestCode.COUNT_DEAD_LETTERS -> deadLetters.count(channel, request);
             case WaystationRequestCode.LIST_PENDING_DEAD_LETTERS ->
                     deadLetters.listPending(channel, request);
-            case WaystationRequestCode.LIST_QUEUE_HEADS -> heads.list(channel, request);
-            case WaystationRequestCode.LIST_CONSUMER_DELAYS -> heads.delays(channel, request);
             case WaystationRequestCode.GET_BACKLOG -> backlogs.ofReader(channel, request);
             case RequestCode.GET_CONSUME_STATS -> backlogs.ofGroup(channel, request);
             case RequestCode.GET_BROKER_CONSUME_STATS -> backlogs.ofBroker(channel, request);
@@ -303,11 +305,15 @@ final class BrokerRequests implements RequestHandler {
             case RequestCode.CONSUME_MESSAGE_DIRECTLY -> members.consumeDirectly(channel, request);
             case RequestCode.INVOKE_BROKER_TO_GET_CONSUMER_STATUS ->
                     members.status(channel, request);
-            default ->
-                    channel.respond(
-                            request.response(
-                                    ResponseCode.REQUEST_CODE_NOT_SUPPORTED,
-                                    " request type " + request.code() + " not supported"));
+            default -> channel.respond(unsupported(request));
         }
+    }
+
+    private static RemotingCommand unsupported(RemotingCommand request) {
+        return PreviousRelease.isRetired(request.code())
+                ? request.response(ResponseCode.SERVICE_NOT_AVAILABLE, PreviousRelease.REFUSAL)
+                : request.response(
+                        ResponseCode.REQUEST_CODE_NOT_SUPPORTED,
+                        " request type " + request.code() + " not supported");
     }
 }

@@ -9,6 +9,7 @@ import io.waystation.broker.probe.ProbeProcessor;
 import io.waystation.broker.rate.RateLimits;
 import io.waystation.broker.remoting.BrokerContext;
 import io.waystation.broker.remoting.BrokerOptions;
+import io.waystation.broker.remoting.CallTable;
 import io.waystation.broker.remoting.ReaderPool;
 import io.waystation.broker.remoting.Refusals;
 import io.waystation.broker.remoting.admin.ReplicationProcessor;
@@ -31,6 +32,7 @@ import io.waystation.broker.remoting.session.ZoneRule;
 import io.waystation.broker.stats.Traffic;
 import io.waystation.broker.stats.ZoneTraffic;
 import io.waystation.broker.timer.OnDemandTimer;
+import io.waystation.internal.call.ReplicaCalls;
 import io.waystation.internal.route.FloatingAddress;
 import io.waystation.internal.route.PublishedAddress;
 import io.waystation.spi.alarm.ReplicaAlarms;
@@ -144,9 +146,11 @@ final class ClientServices implements AutoCloseable {
      * that order.
      */
     RequestHandler handler(JmsProcessor jms) {
+        CallTable calls = new CallTable(context);
         BrokerRequests requests =
                 new BrokerRequests(
                         engine,
+                        calls,
                         context,
                         sessions,
                         new SessionProcessor(sessions, filters::announced),
@@ -170,16 +174,17 @@ final class ClientServices implements AutoCloseable {
                         probes,
                         new ReplicationProcessor(context, engine.master(), context.timers()),
                         jms);
-        RequestHandler handler = new SiteFilter(engine.site().fence(), requests);
+        RequestHandler handler = new SiteFilter(engine.site().fence(), calls, requests);
         handler = forwarder.before(handler);
-        handler = new DrainFilter(context, engine.jms().log(), handler);
+        DrainFilter drain = new DrainFilter(context, engine.jms().log(), handler);
+        calls.serve(ReplicaCalls.DRAIN_STATUS, (_, responder) -> drain.reportStatus(responder));
         handler =
                 new AccessGate(
                         node.access(),
                         clients,
                         (request, response) -> Refusals.counted(context, request, response),
-                        handler);
-        return new AuditFilter(context.group(), node.access(), handler);
+                        drain);
+        return new AuditFilter(context.group(), node.access(), calls, handler);
     }
 
     BrokerContext context() {

@@ -6,11 +6,14 @@ import io.waystation.broker.group.jms.JmsLog;
 import io.waystation.broker.jms.store.Table;
 import io.waystation.broker.remoting.BrokerContext;
 import io.waystation.broker.remoting.Refusals;
+import io.waystation.broker.remoting.Responder;
+import io.waystation.internal.call.ReplicaCalls.DrainStatus;
 import io.waystation.internal.store.StateTable;
 import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.RequestCode;
 import io.waystation.wire.ResponseCode;
 import io.waystation.wire.WaystationRequestCode;
+import io.waystation.wire.WireException;
 import io.waystation.wire.net.RemotingChannel;
 import io.waystation.wire.net.RequestHandler;
 
@@ -27,10 +30,7 @@ record DrainFilter(BrokerContext context, JmsLog log, RequestHandler next)
 
     @Override
     public void handle(RemotingChannel channel, RemotingCommand request) throws Exception {
-        if (request.code() == RequestCode.GET_BROKER_RUNTIME_INFO
-                && request.optionalText("drainStatus") != null) {
-            reportStatus(channel, request);
-        } else if (isDraining() && addsData(request.code())) {
+        if (isDraining() && addsData(request.code())) {
             channel.respond(
                     Refusals.counted(
                             context,
@@ -61,27 +61,21 @@ record DrainFilter(BrokerContext context, JmsLog log, RequestHandler next)
     }
 
     /** Responds with the drain status once all previously accepted writes are committed. */
-    private void reportStatus(RemotingChannel channel, RemotingCommand request) {
+    void reportStatus(Responder<DrainStatus> responder) {
         boolean wasDraining = isDraining();
-
         Completion respond =
                 new Completion() {
                     @Override
                     public void committed() {
-                        context.read(
-                                channel,
-                                request,
-                                () ->
-                                        channel.respond(
-                                                request.response(ResponseCode.SUCCESS)
-                                                        .add("draining", wasDraining)
-                                                        .add("jmsData", hasJmsData(log.state()))));
+                        responder.read(() ->
+                                responder.done(
+                                        new DrainStatus(wasDraining, hasJmsData(log.state()))));
                     }
 
                     @Override
                     public void refused(Refusal refusal) {
-                        channel.respond(
-                                request.response(
+                        responder.fail(
+                                new WireException(
                                         ResponseCode.SERVICE_NOT_AVAILABLE, refusal.text()));
                     }
                 };

@@ -3,11 +3,11 @@ package io.waystation.broker.node;
 import io.waystation.broker.group.GroupEngine;
 import io.waystation.broker.group.site.SiteFence;
 import io.waystation.internal.health.LocalReplicas;
+import io.waystation.internal.status.BrokerStatus;
 import io.waystation.spi.GroupName;
 
 import java.util.Collection;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -34,11 +34,11 @@ record HostedReplicas(Supplier<Collection<HostedGroup>> groups) implements Local
     }
 
     @Override
-    public CompletableFuture<Map<String, String>> status(GroupName group) {
+    public CompletableFuture<BrokerStatus> status(GroupName group) {
         return brokers()
                 .filter(broker -> broker.engine().setup().group().equals(group))
                 .findAny()
-                .map(Broker::runtime)
-                .orElse(CompletableFuture.completedFuture(Map.of()));
+                .map(Broker::readStatus)
+                .orElse(CompletableFuture.completedFuture(BrokerStatus.NONE));
     }
 }

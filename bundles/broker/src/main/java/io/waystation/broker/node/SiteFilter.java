@@ -2,6 +2,7 @@ package io.waystation.broker.node;
 
 import io.waystation.broker.group.site.SiteFence;
 import io.waystation.broker.limits.ClientCompatibility;
+import io.waystation.broker.remoting.CallTable;
 import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.RequestCode;
 import io.waystation.wire.ResponseCode;
@@ -14,11 +15,12 @@ import io.waystation.wire.net.RequestHandler;
  * site's data may be out of date, or may contain messages that a failover has discarded. Called on
  * I/O threads.
  */
-public record SiteFilter(SiteFence fence, BrokerRequests next) implements RequestHandler {
+public record SiteFilter(SiteFence fence, CallTable calls, BrokerRequests next)
+        implements RequestHandler {
     @Override
     public void handle(RemotingChannel channel, RemotingCommand request) {
         String refusal = fence.readRefusal();
-        if (refusal == null || isServedEverywhere(request.code())) {
+        if (refusal == null || isServedEverywhere(request.code()) || calls.isLocal(request)) {
             next.handle(channel, request);
         } else {
             ClientCompatibility.fail(channel, request, ResponseCode.SERVICE_NOT_AVAILABLE, refusal);

@@ -5,6 +5,7 @@ import io.waystation.broker.group.format.Names;
 import io.waystation.internal.access.ClientAccess;
 import io.waystation.internal.access.RateLimit;
 import io.waystation.internal.access.RateLimit.Kind;
+import io.waystation.internal.status.RateLimitCounts;
 import io.waystation.spi.env.NodeClock;
 import io.waystation.spi.env.SerialExecutor;
 import io.waystation.wire.RemotingCommand;
@@ -165,12 +166,13 @@ public final class RateLimits {
                 });
     }
 
-    /** Adds the counts of each limit to the broker's runtime information. */
-    public void addTo(Map<String, String> runtime) {
+    /** Returns the counts of each limit by its key. */
+    public Map<String, RateLimitCounts> counts() {
+        Map<String, RateLimitCounts> counts = new HashMap<>();
         table().limiters
                 .forEach((key, limiter) ->
-                        limiter.counts()
-                                .addTo(runtime, RateLimit.key(key.kind, key.name, key.topic)));
+                        counts.put(RateLimit.key(key.kind, key.name, key.topic), limiter.counts()));
+        return counts;
     }
 
     /** Cancels the waiting requests. Called when the broker stops. */

@@ -18,6 +18,8 @@ public final class Refusals {
     /** The start of the remark with which a rate limit refuses a send. */
     public static final String RATE_LIMITED = "rate limit exceeded";
 
+    private static final byte[] NO_BODY = {};
+
     /** A connection's attribute that can have refused requests served elsewhere. Thread-safe. */
     public interface Fallback {
         /** Returns whether it will respond to the request. A send's body must still be retained. */
@@ -77,10 +79,17 @@ public final class Refusals {
      * Returns a completion that responds to a request with success on commit, or with the refusal.
      */
     public static Completion responder(RemotingChannel channel, RemotingCommand request) {
+        return responder(channel, request, NO_BODY);
+    }
+
+    /** Like {@link #responder(RemotingChannel, RemotingCommand)}, with a body for the success. */
+    public static Completion responder(
+            RemotingChannel channel, RemotingCommand request, byte[] body) {
         return new Completion() {
             @Override
             public void committed() {
-                channel.respond(request.response(ResponseCode.SUCCESS));
+                RemotingCommand success = request.response(ResponseCode.SUCCESS);
+                channel.respond(body.length == 0 ? success : success.withBody(body));
             }
 
             @Override

@@ -1,6 +1,11 @@
 package io.waystation.broker.stats;
 
+import io.waystation.internal.status.Latencies;
+import io.waystation.internal.status.Latencies.Bucket;
+
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.atomic.LongAdder;
@@ -26,18 +31,13 @@ public final class LatencyHistogram {
         sumUs.add(durationUs);
     }
 
-    /**
-     * Encodes the histogram as text: the sum of all durations, then each bucket's upper bound and
-     * count, separated by spaces. Times are in microseconds; the last bound is {@code Infinity}.
-     */
-    public String encode() {
-        StringBuilder text = new StringBuilder().append(sumUs.sum());
+    public Latencies snapshot() {
+        List<Bucket> buckets = new ArrayList<>();
         for (int i = 0; i < counts.length(); i++) {
-            text.append(' ')
-                    .append(i < BOUNDS_US.length ? Long.toString(BOUNDS_US[i]) : "Infinity")
-                    .append(' ')
-                    .append(counts.get(i));
+            double boundUs =
+                    i < BOUNDS_US.length ? (double) BOUNDS_US[i] : Double.POSITIVE_INFINITY;
+            buckets.add(new Bucket(boundUs, counts.get(i)));
         }
-        return text.toString();
+        return new Latencies(sumUs.sum(), buckets);
     }
 }

@@ -144,7 +144,6 @@ public final class Traffic {
 
     /** Adds rates, sizes and latencies under the keys of RocketMQ's runtime information. */
     public void addTo(Map<String, String> table) {
-        table.put("waystation.repeats", Long.toString(repeats.total()));
         table.put("putTps", in.rates());
         table.put("getTransferredTps", out.rates());
         // RocketMQ 4.x uses this misspelled key.
@@ -219,6 +218,11 @@ public final class Traffic {
         return in;
     }
 
+    /** Returns the number of messages that were acknowledged as repeats. */
+    public long repeatsTotal() {
+        return repeats.total();
+    }
+
     public Series out() {
         return out;
     }
@@ -261,7 +265,8 @@ public final class Traffic {
         return perSecond(outByReader.get(reader(topic, group)));
     }
 
-    private static double perSecond(@Nullable Series series) {
+    /** Returns the rate in the last ten seconds; 0 for a series that does not exist yet. */
+    public static double perSecond(@Nullable Series series) {
         return series == null ? 0 : (double) series.lastTick() / TICK_S;
     }
 

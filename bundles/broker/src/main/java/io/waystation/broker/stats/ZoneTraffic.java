@@ -2,11 +2,13 @@ package io.waystation.broker.stats;
 
 import io.waystation.broker.group.format.TopicSettings;
 import io.waystation.broker.group.state.GroupView;
+import io.waystation.internal.call.ReplicaCalls.ZoneCount;
 import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.net.RemotingChannel;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -75,16 +77,15 @@ public final class ZoneTraffic {
         counted.keySet().removeIf(clients -> clients.topic.equals(topic));
     }
 
-    /**
-     * Returns a map from {@code topic@zone} to the numbers of messages written and read in the last
-     * hour, separated by a space.
-     */
-    public Map<String, String> lastHour() {
-        Map<String, String> all = new TreeMap<>();
+    public List<ZoneCount> lastHour() {
+        List<ZoneCount> all = new ArrayList<>();
         counted.forEach((clients, counts) ->
-                all.put(
-                        clients.topic + "@" + clients.zone,
-                        counts.written.lastHour() + " " + counts.read.lastHour()));
+                all.add(
+                        new ZoneCount(
+                                clients.topic,
+                                clients.zone,
+                                counts.written.lastHour(),
+                                counts.read.lastHour())));
         return all;
     }
 }

@@ -14,6 +14,9 @@ import io.waystation.internal.access.AccessRules;
 import io.waystation.internal.access.ClientRights;
 import io.waystation.internal.access.Permission;
 import io.waystation.internal.access.Permissions;
+import io.waystation.internal.call.None;
+import io.waystation.internal.call.ReplicaCalls;
+import io.waystation.spi.text.Text;
 import io.waystation.wire.Credentials;
 import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.RequestCode;
@@ -222,13 +225,20 @@ final class AccessGateTest {
         assertCode(0, client.call(heartbeat("old", "g", "T", "*")));
         assertCode(0, client.call(signed(SHOP, heartbeat("new", "shop-1", "orders", "*"))));
         assertCode(0, client.call(send("bills", 0, "body", "")));
-        RemotingCommand response =
-                client.call(
-                        RemotingCommand.request(RequestCode.GET_BROKER_RUNTIME_INFO)
-                                .add("clients", true));
-        Map<String, String> facts = TextTable.decode(response.bodyBytes());
+        assertEquals(
+                Set.of(
+                        new ReplicaCalls.Client(
+                                "old",
+                                "127.0.0.1",
+                                "",
+                                Text.decode(
+                                        "the request has no access key",
+                                        "18:ACCESS_KEY_MISSING0:")),
+                        new ReplicaCalls.Client("new", "127.0.0.1", "shop", Text.EMPTY)),
+                Set.copyOf(client.ask(ReplicaCalls.CLIENTS, None.NONE).clients()));
+        RemotingCommand ofPreviousRelease =
+                RemotingCommand.request(RequestCode.GET_BROKER_RUNTIME_INFO).add("clients", true);
+        Map<String, String> facts = TextTable.decode(client.call(ofPreviousRelease).bodyBytes());
         assertEquals("127.0.0.1\t\tthe request has no access key", facts.get("client old"));
-        assertEquals("127.0.0.1\tshop\t", facts.get("client new"));
-        assertEquals("18:ACCESS_KEY_MISSING0:", facts.get("waystation.refusalCodes old"));
     }
 }

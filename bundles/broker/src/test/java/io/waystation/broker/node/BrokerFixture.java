@@ -14,6 +14,8 @@ import io.waystation.internal.access.AccessRules;
 import io.waystation.internal.access.ClientChange;
 import io.waystation.internal.access.OpenAccess;
 import io.waystation.internal.access.RateLimit;
+import io.waystation.internal.call.BrokerCall;
+import io.waystation.internal.call.CallCodec;
 import io.waystation.internal.env.ThreadEnvironment;
 import io.waystation.internal.mastership.NoController;
 import io.waystation.internal.route.BrokerRoute;
@@ -35,6 +37,7 @@ import io.waystation.spi.replication.ReplicationStrategy;
 import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.RequestCode;
 import io.waystation.wire.ResponseCode;
+import io.waystation.wire.WaystationRequestCode;
 import io.waystation.wire.body.ConsumerData;
 import io.waystation.wire.body.HeartbeatData;
 import io.waystation.wire.body.SubscriptionData;
@@ -263,6 +266,14 @@ public final class BrokerFixture implements AutoCloseable, AfterEachCallback {
      * must release those requests.
      */
     public record Client(RemotingChannel channel, BlockingQueue<RemotingCommand> pushed) {
+
+        /** Sends one of management's calls, which must succeed. */
+        public <Q extends Record, R extends Record> R ask(BrokerCall<Q, R> call, Q request)
+                throws Exception {
+            RemotingCommand response = call(BrokerFixture.call(call, request));
+            assertCode(ResponseCode.SUCCESS, response);
+            return CallCodec.decode(response.bodyBytes(), call.response());
+        }
 
         public RemotingCommand call(RemotingCommand request) throws Exception {
             return start(request).get(WAIT_S, TimeUnit.SECONDS);
@@ -500,6 +511,12 @@ public final class BrokerFixture implements AutoCloseable, AfterEachCallback {
 
     public static String property(String name, String value) {
         return name + (char) 1 + value + (char) 2;
+    }
+
+    public static <Q extends Record> RemotingCommand call(BrokerCall<Q, ?> call, Q request) {
+        return RemotingCommand.request(WaystationRequestCode.CALL)
+                .add(WaystationRequestCode.CALL_FIELD, call.name())
+                .withBody(CallCodec.encode(request));
     }
 
     public static void assertCode(int expected, RemotingCommand response) {

@@ -11,6 +11,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.waystation.broker.node.BrokerFixture.Client;
+import io.waystation.internal.call.None;
+import io.waystation.internal.call.ReplicaCalls;
+import io.waystation.internal.call.ReplicaCalls.ZoneCount;
 import io.waystation.internal.route.ZoneNetworks;
 import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.RequestCode;
@@ -19,14 +22,12 @@ import io.waystation.wire.body.LockBatchRequest;
 import io.waystation.wire.body.LockBatchResponse;
 import io.waystation.wire.body.MessageQueue;
 import io.waystation.wire.body.NameList;
-import io.waystation.wire.body.TextTable;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -132,15 +133,9 @@ final class LocalConsumersTest {
         assertCode(0, far.call(in("far", send("T", 1, "from afar", ""))));
         assertCode(0, near.call(send("T", 1, "from nowhere", "")));
         assertEquals(5, bodies(near.call(in("Default", pull("G", "T", 0, 0)))).size());
-        RemotingCommand response =
-                near.call(
-                        RemotingCommand.request(RequestCode.GET_BROKER_RUNTIME_INFO)
-                                .add("zoneTraffic", true));
-        Map<String, String> runtime = TextTable.decode(response.bodyBytes());
-        response.release();
-        assertEquals("1 1", runtime.get("T@far"));
-        assertEquals("0 5", runtime.get("T@default"));
-        assertFalse(runtime.containsKey("T@"));
+        assertEquals(
+                Set.of(new ZoneCount("T", "far", 1, 1), new ZoneCount("T", "default", 0, 5)),
+                Set.copyOf(near.ask(ReplicaCalls.ZONE_TRAFFIC, None.NONE).counts()));
     }
 
     @Test

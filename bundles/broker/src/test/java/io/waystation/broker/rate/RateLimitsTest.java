@@ -12,14 +12,14 @@ import io.waystation.broker.node.BrokerFixture;
 import io.waystation.broker.node.BrokerFixture.Client;
 import io.waystation.internal.access.RateLimit;
 import io.waystation.internal.access.RateLimit.Kind;
-import io.waystation.internal.status.BrokerStatus;
+import io.waystation.internal.call.None;
+import io.waystation.internal.call.ReplicaCalls;
 import io.waystation.internal.status.RateLimitCounts;
 import io.waystation.wire.Credentials;
 import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.RequestCode;
 import io.waystation.wire.ResponseCode;
 import io.waystation.wire.Serialization;
-import io.waystation.wire.body.TextTable;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -71,12 +71,7 @@ final class RateLimitsTest {
     }
 
     private RateLimitCounts counts(String key) throws Exception {
-        RemotingCommand response =
-                client.call(RemotingCommand.request(RequestCode.GET_BROKER_RUNTIME_INFO));
-        return BrokerStatus.decode(TextTable.decode(response.bodyBytes()))
-                .statistics()
-                .rateLimits()
-                .get(key);
+        return client.ask(ReplicaCalls.STATUS, None.NONE).statistics().rateLimits().get(key);
     }
 
     @Test

@@ -1,8 +1,13 @@
 package io.waystation.broker.stats;
 
-import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.waystation.internal.status.Latencies;
+import io.waystation.internal.status.Latencies.Bucket;
 
 import org.junit.jupiter.api.Test;
+
+import java.util.List;
 
 class LatencyHistogramTest {
     @Test
@@ -12,8 +17,13 @@ class LatencyHistogramTest {
             histogram.record(us * 1_000);
         }
 
-        assertTrue(
-                histogram.encode().matches("4000501 250 2 500 1( \\d+ 0)+ Infinity 1"),
-                histogram.encode());
+        Latencies latencies = histogram.snapshot();
+        assertEquals(4_000_501, latencies.sumUs());
+        assertEquals(
+                List.of(
+                        new Bucket(250, 2),
+                        new Bucket(500, 1),
+                        new Bucket(Double.POSITIVE_INFINITY, 1)),
+                latencies.buckets().stream().filter(bucket -> bucket.count() > 0).toList());
     }
 }

@@ -5,6 +5,7 @@ import io.waystation.client.ClientOptions;
 import io.waystation.client.Failure;
 import io.waystation.client.Waystation;
 import io.waystation.client.WaystationException;
+import io.waystation.internal.call.PreviousRelease;
 import io.waystation.internal.status.BrokerStatus;
 import io.waystation.wire.Credentials;
 import io.waystation.wire.body.BrokerData;
@@ -159,7 +160,9 @@ final class StatusReader implements AutoCloseable {
         return CompletableFuture.supplyAsync(
                 () -> {
                     try {
-                        BrokerStatus status = BrokerStatus.decode(admin.brokerRuntime(broker));
+                        // The table is the form that the nodes of both releases have during an
+                        // upgrade.
+                        BrokerStatus status = PreviousRelease.status(admin.brokerRuntime(broker));
                         return new ReplicaStatus(
                                 group,
                                 node.name(),

@@ -1,11 +1,11 @@
 package io.waystation.internal.health;
 
+import io.waystation.internal.status.BrokerStatus;
 import io.waystation.spi.GroupName;
 
 import org.osgi.annotation.versioning.ProviderType;
 
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -27,8 +27,8 @@ public interface LocalReplicas {
     List<Endpoint> endpoints();
 
     /**
-     * Reads a replica's response to GET_BROKER_RUNTIME_INFO. Never blocks. The result is empty if
-     * the replica is closed or overloaded; the future never completes if it closes meanwhile.
+     * Reads a replica's status. Never blocks. The result is {@link BrokerStatus#NONE} if the
+     * replica is closed or overloaded; the future never completes if it closes meanwhile.
      */
-    CompletableFuture<Map<String, String>> status(GroupName group);
+    CompletableFuture<BrokerStatus> status(GroupName group);
 }

@@ -1,7 +1,9 @@
 package io.waystation.management.messaging;
 
-import io.waystation.client.GroupTopics;
 import io.waystation.client.WaystationException;
+import io.waystation.internal.call.BrokerCall;
+import io.waystation.internal.call.HeadCalls;
+import io.waystation.internal.call.None;
 import io.waystation.management.Action;
 import io.waystation.management.ActionContext;
 import io.waystation.management.Change;
@@ -12,10 +14,9 @@ import io.waystation.management.Role;
 import io.waystation.management.core.connect.Cluster;
 import io.waystation.wire.ResponseCode;
 
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
-import java.util.function.Consumer;
 
 /**
  * Shows the message at which a consumer group stands in each queue, and skips or releases it, on
@@ -48,42 +49,28 @@ public final class QueueHeads {
         this.cluster = cluster;
     }
 
-    /** Returns the heads, oldest first, in the broker groups whose master runs this release. */
+    /** Returns the heads, oldest first. */
     @Endpoint(
             route = "GET /groups/{name}/heads",
             action = "SEE_GROUPS",
             summary = "Lists the next message and the consumer of each queue with a lag")
     public List<QueueHead> list(String group) {
         return context.on(Resource.group(group))
-                .read(
-                        ConsumerGroups.SEE_GROUPS,
-                        () ->
-                                cluster
-                                        .brokerGroups()
-                                        .query(master -> headsIn(master, group))
-                                        .values()
-                                        .stream()
-                                        .flatMap(List::stream)
-                                        .sorted(Comparator.comparingLong(QueueHead::storedAtMs))
-                                        .toList());
+                .read(ConsumerGroups.SEE_GROUPS, () -> heads(group));
     }
 
-    private static List<QueueHead> headsIn(GroupTopics master, String group) {
-        return master.queueHeads(group).entrySet().stream()
-                .map(row -> parse(master.name(), row))
-                .toList();
+    private List<QueueHead> heads(String group) {
+        List<QueueHead> all = new ArrayList<>();
+        cluster.query(HeadCalls.LIST, new HeadCalls.Reader(group))
+                .forEach((brokerGroup, heads) ->
+                        heads.positions().forEach(each -> all.add(head(brokerGroup, each))));
+        all.sort(Comparator.comparingLong(QueueHead::storedAtMs));
+        return all;
     }
 
-    private static QueueHead parse(String brokerGroup, Map.Entry<String, String> row) {
-        String[] queue = row.getKey().split(" ", 2);
-        String[] head = row.getValue().split(" ", 3);
+    private static QueueHead head(String brokerGroup, HeadCalls.Position at) {
         return new QueueHead(
-                queue[0],
-                brokerGroup,
-                Integer.parseInt(queue[1]),
-                Long.parseLong(head[0]),
-                Long.parseLong(head[1]),
-                head[2]);
+                at.topic(), brokerGroup, at.queueId(), at.offset(), at.storedAtMs(), at.consumer());
     }
 
     /**
@@ -105,7 +92,8 @@ public final class QueueHeads {
                             if (!tryChange(
                                     topic,
                                     brokerGroup,
-                                    master -> master.release(group, topic, queue))) {
+                                    HeadCalls.RELEASE,
+                                    new HeadCalls.Release(group, topic, queue))) {
                                 throw Reason.CONFLICT.because(
                                         "RELEASE_NONE",
                                         "Nothing was released: no POP or gRPC consumer of group {1}"
@@ -136,7 +124,8 @@ public final class QueueHeads {
                             if (!tryChange(
                                     topic,
                                     brokerGroup,
-                                    master -> master.skip(group, topic, queue, offset))) {
+                                    HeadCalls.SKIP,
+                                    new HeadCalls.Skip(group, topic, queue, offset))) {
                                 throw Reason.CONFLICT.because(
                                         "SKIP_NOT_NEXT",
                                         "Nothing was skipped: {0} is not the next message of group"
@@ -148,10 +137,11 @@ public final class QueueHeads {
     }
 
     /** Returns false if the master has no message to which the change applies. */
-    private boolean tryChange(String topic, String brokerGroup, Consumer<GroupTopics> change) {
+    private <Q extends Record> boolean tryChange(
+            String topic, String brokerGroup, BrokerCall<Q, None> call, Q change) {
         context.on(Resource.topic(topic)).require(Topics.SEE_TOPICS);
         try {
-            change.accept(cluster.admin().topicsOf(brokerGroup));
+            cluster.callMaster(brokerGroup, call, change);
             return true;
         } catch (WaystationException e) {
             if (e.responseCode() == ResponseCode.NO_MESSAGE) {

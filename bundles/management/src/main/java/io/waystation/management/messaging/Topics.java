@@ -2,6 +2,7 @@ package io.waystation.management.messaging;
 
 import io.waystation.client.Admin;
 import io.waystation.client.UnreadMessages;
+import io.waystation.internal.call.ReplicaCalls;
 import io.waystation.management.Action;
 import io.waystation.management.ActionContext;
 import io.waystation.management.Change;
@@ -101,12 +102,7 @@ public final class Topics {
             summary = "Returns the last hour's traffic of local-first topics by zone")
     public List<ZoneTraffic> zoneTraffic() {
         return context.read(
-                SEE_TOPICS,
-                () ->
-                        ZoneTraffic.of(
-                                reader.queryReplicas(Admin::zoneTraffic).values().stream()
-                                        .flatMap(List::stream)
-                                        .toList()));
+                SEE_TOPICS, () -> ZoneTraffic.of(reader.queryReplicas(ReplicaCalls.ZONE_TRAFFIC)));
     }
 
     private Topic existing(String name, Rejection notFound) {

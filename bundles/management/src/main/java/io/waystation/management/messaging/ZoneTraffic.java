@@ -1,8 +1,8 @@
 package io.waystation.management.messaging;
 
+import io.waystation.internal.call.ReplicaCalls.ZoneCount;
+import io.waystation.internal.call.ReplicaCalls.ZoneCounts;
 import io.waystation.internal.route.ClientZones;
-import io.waystation.internal.status.BrokerStatus;
-import io.waystation.management.core.connect.ReplicaFacts;
 
 import java.util.ArrayList;
 import java.util.Collection;
@@ -38,11 +38,11 @@ public record ZoneTraffic(String topic, String zone, Share written, Share read) 
     }
 
     /** Sums the brokers' counters by topic and zone. */
-    public static List<ZoneTraffic> of(Collection<ReplicaFacts> brokers) {
+    public static List<ZoneTraffic> of(Collection<ZoneCounts> brokers) {
         Map<String, ZoneTraffic> all = new TreeMap<>();
-        for (ReplicaFacts broker : brokers) {
+        for (ZoneCounts broker : brokers) {
             String zone = ClientZones.canonical(broker.zone());
-            for (BrokerStatus.ZoneCount count : broker.status().zoneCounts()) {
+            for (ZoneCount count : broker.counts()) {
                 boolean isLocal = count.zone().equals(zone);
                 all.merge(
                         count.topic() + "@" + count.zone(),

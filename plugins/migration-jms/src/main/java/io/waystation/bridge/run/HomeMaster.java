@@ -6,7 +6,6 @@ import io.waystation.client.WaystationException;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.core.connect.Cluster;
-import io.waystation.management.core.connect.ReplicaFacts;
 import io.waystation.spi.text.Text;
 import io.waystation.wire.net.IoThreads;
 
@@ -38,11 +37,7 @@ public final class HomeMaster implements AutoCloseable {
             Location found = last;
             String address = cluster.admin().jmsMaster();
             if (!address.equals(found.address)) {
-                found =
-                        new Location(
-                                new ReplicaFacts(address, cluster.admin().brokerRuntime(address))
-                                        .node(),
-                                address);
+                found = new Location(cluster.status(address).node(), address);
                 last = found;
             }
             return found;

@@ -84,7 +84,7 @@ public record GroupRename(
                                                 || topics.waiting(topic) != 0))
                         .sorted()
                         .collect(Collectors.toCollection(ArrayList::new));
-        if (topics.drainStatus().hasJmsData()) {
+        if (cluster.drainStatus(group).hasJmsData()) {
             used.add("JMS");
         }
         if (!used.isEmpty()) {

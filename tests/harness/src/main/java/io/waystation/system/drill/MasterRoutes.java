@@ -4,7 +4,7 @@ import io.waystation.client.Admin;
 import io.waystation.client.ClientOptions;
 import io.waystation.client.Waystation;
 import io.waystation.client.WaystationException;
-import io.waystation.internal.status.BrokerStatus;
+import io.waystation.internal.call.PreviousRelease;
 
 import org.awaitility.Awaitility;
 
@@ -62,6 +62,6 @@ public final class MasterRoutes {
     }
 
     private static boolean isMaster(Admin admin, String address) {
-        return BrokerStatus.decode(admin.brokerRuntime(address)).role().equals("master");
+        return PreviousRelease.status(admin.brokerRuntime(address)).role().equals("master");
     }
 }

@@ -97,7 +97,17 @@ final class ConsumerAlarmsTest {
             assertEquals(findings, api.get("/cluster/check").required("findings"));
 
             api.delete("/groups/dead", Map.of("acceptLoss", "true"));
-            client.admin().topicsOf(Gateways.GROUP).skip("blocked", "orders", 0, 0);
+            api.post(
+                    "/groups/blocked/skip",
+                    Map.of(
+                            "topic",
+                            "orders",
+                            "brokerGroup",
+                            Gateways.GROUP,
+                            "queue",
+                            0,
+                            "offset",
+                            0));
             for (String group : List.of("blocked", "failing")) {
                 api.post(
                         "/groups/" + group + "/dead-letters/discard",

@@ -11,6 +11,7 @@ import static io.waystation.simulation.limits.Requests.with;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.waystation.internal.call.HeadCalls;
 import io.waystation.wire.Language;
 import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.RequestCode;
@@ -147,7 +148,7 @@ final class OffsetResetTest {
     private void skipFirstMessageAndRestart() {
         broker.ok(commit(0));
         broker.ok(member("CONSUME_PASSIVELY", "CLUSTERING"));
-        broker.ok(onQueue(WaystationRequestCode.SKIP_MESSAGE, "g", "T", 0).add("offset", 0));
+        broker.ok(Requests.call(HeadCalls.SKIP, new HeadCalls.Skip("g", "T", 0, 0)));
         restart();
         broker.ok(member("CONSUME_PASSIVELY", "CLUSTERING"));
     }

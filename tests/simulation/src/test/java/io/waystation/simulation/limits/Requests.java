@@ -5,10 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
+import io.waystation.internal.call.BrokerCall;
+import io.waystation.internal.call.CallCodec;
 import io.waystation.wire.FrameCodec;
 import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.RequestCode;
 import io.waystation.wire.Serialization;
+import io.waystation.wire.WaystationRequestCode;
 import io.waystation.wire.message.StoredMessage;
 
 import java.nio.ByteBuffer;
@@ -155,5 +158,11 @@ final class Requests {
                 .add("topic", topic)
                 .add("timestamp", timeMs)
                 .add("isForce", true);
+    }
+
+    static <Q extends Record> RemotingCommand call(BrokerCall<Q, ?> call, Q request) {
+        return RemotingCommand.request(WaystationRequestCode.CALL)
+                .add(WaystationRequestCode.CALL_FIELD, call.name())
+                .withBody(CallCodec.encode(request));
     }
 }

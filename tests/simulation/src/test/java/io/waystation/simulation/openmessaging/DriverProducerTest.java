@@ -38,6 +38,9 @@ import io.waystation.client.Puller;
 import io.waystation.client.ReceivedMessage;
 import io.waystation.client.SendReceipt;
 import io.waystation.drill.cluster.FreePorts;
+import io.waystation.internal.call.None;
+import io.waystation.internal.call.ReplicaCalls;
+import io.waystation.system.client.AdminCalls;
 import io.waystation.wire.ResponseCode;
 import io.waystation.wire.body.TopicConfig;
 import io.waystation.wire.message.Names;
@@ -261,8 +264,16 @@ final class DriverProducerTest {
         node.cluster.await(
                 "the zone's traffic",
                 () ->
-                        node.own.admin().zoneTraffic(master).keySet().stream()
-                                .anyMatch(key -> key.endsWith("SHOP%local@east")));
+                        AdminCalls.call(
+                                        node.own.admin(),
+                                        master,
+                                        ReplicaCalls.ZONE_TRAFFIC,
+                                        None.NONE)
+                                .counts()
+                                .stream()
+                                .anyMatch(count ->
+                                        count.topic().endsWith("SHOP%local")
+                                                && count.zone().equals("east")));
     }
 
     @Test

@@ -1,14 +1,16 @@
 package io.waystation.system.protocol;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 
 import io.waystation.client.ClientOptions;
 import io.waystation.client.GroupTopics;
 import io.waystation.client.Waystation;
+import io.waystation.internal.call.HeadCalls;
+import io.waystation.internal.call.HeadCalls.Position;
 import io.waystation.system.BrokerTest;
 import io.waystation.system.EachVersion;
 import io.waystation.system.Reading;
+import io.waystation.system.client.AdminCalls;
 import io.waystation.system.client.ClientVersion;
 import io.waystation.system.client.Outgoing;
 import io.waystation.system.client.Producer;
@@ -26,7 +28,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.regex.Pattern;
+import java.util.function.Supplier;
 
 /** Skips the messages that block RocketMQ's orderly consumer. */
 @Tag("full")
@@ -65,14 +67,28 @@ final class SkipTest extends BrokerTest {
             await().until(() -> blocked.size() == 2 && master.backlog(group, topic) == 1_201);
             String member = operator.admin().members(group).iterator().next().clientId();
 
-            for (int id = 0; id < queues.size(); id++) {
-                assertLinesMatch(
-                        List.of("1 \\d+ " + Pattern.quote(member)),
-                        List.of(master.queueHeads(group).getOrDefault(topic + " " + id, "")));
-                master.skip(group, topic, id, 1);
+            Supplier<List<Position>> heads =
+                    () ->
+                            AdminCalls.call(
+                                            operator.admin(),
+                                            master.master(),
+                                            HeadCalls.LIST,
+                                            new HeadCalls.Reader(group))
+                                    .positions();
+
+            assertEquals(queues.size(), heads.get().size());
+            for (Position head : heads.get()) {
+                assertEquals(
+                        List.of(topic, 1L, member),
+                        List.of(head.topic(), head.offset(), head.consumer()));
+                AdminCalls.call(
+                        operator.admin(),
+                        master.master(),
+                        HeadCalls.SKIP,
+                        new HeadCalls.Skip(group, topic, head.queueId(), 1));
             }
 
-            await().until(() -> master.queueHeads(group).isEmpty());
+            await().until(() -> heads.get().isEmpty());
             for (int id = 0; id < queues.size(); id++) {
                 QueueRef queue = queues.get(id);
                 assertEquals(

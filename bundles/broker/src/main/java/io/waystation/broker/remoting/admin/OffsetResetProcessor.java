@@ -83,7 +83,11 @@ public final class OffsetResetProcessor {
                                             header.timestampMs(),
                                             header.force()));
                     shown.forEach((queue, offset) -> delivery.add(resetLog, topic, queue, offset));
-                    Reset reset = new Reset(channel, request, delivery, shown);
+                    Reset reset =
+                            new Reset(
+                                    delivery,
+                                    Refusals.responder(
+                                            channel, request, new ResetOffsetBody(shown).encode()));
                     if (delivery.survivesFailover()) {
                         resetLog.begin(
                                 header.group(),
@@ -146,25 +150,18 @@ public final class OffsetResetProcessor {
         return numbers.stream().mapToLong(Long::longValue).toArray();
     }
 
-    /** Informs the consumers of a reset once it is committed, and responds with its offsets. */
-    record Reset(
-            RemotingChannel channel,
-            RemotingCommand request,
-            ResetDelivery delivery,
-            Map<MessageQueue, Long> offsets)
-            implements Completion {
+    /** Informs the consumers of a reset once it is committed, and then responds. */
+    record Reset(ResetDelivery delivery, Completion response) implements Completion {
         @Override
         public void committed() {
             delivery.committed();
-            channel.respond(
-                    request.response(ResponseCode.SUCCESS)
-                            .withBody(new ResetOffsetBody(offsets).encode()));
+            response.committed();
         }
 
         @Override
         public void refused(Refusal refusal) {
             delivery.cancel();
-            channel.respond(Refusals.response(request, refusal));
+            response.refused(refusal);
         }
     }
 

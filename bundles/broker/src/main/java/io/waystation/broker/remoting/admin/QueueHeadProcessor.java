@@ -1,5 +1,6 @@
 package io.waystation.broker.remoting.admin;
 
+import io.waystation.broker.group.command.Completion;
 import io.waystation.broker.group.deadletter.SkipWriter;
 import io.waystation.broker.group.format.ConsumerGroupSettings;
 import io.waystation.broker.group.format.Names;
@@ -7,26 +8,31 @@ import io.waystation.broker.group.format.QueueKey;
 import io.waystation.broker.group.format.TopicSettings;
 import io.waystation.broker.group.metadata.ResetLog;
 import io.waystation.broker.remoting.BrokerContext;
+import io.waystation.broker.remoting.CallTable;
+import io.waystation.broker.remoting.Responder;
 import io.waystation.broker.remoting.RetryDraft;
 import io.waystation.broker.remoting.admin.HeadFinder.Head;
 import io.waystation.broker.remoting.consume.ResetDelivery;
 import io.waystation.broker.remoting.session.ConsumerSession;
 import io.waystation.broker.remoting.session.Sessions;
-import io.waystation.wire.RemotingCommand;
+import io.waystation.internal.call.HeadCalls;
+import io.waystation.internal.call.HeadCalls.Delay;
+import io.waystation.internal.call.HeadCalls.Delays;
+import io.waystation.internal.call.HeadCalls.Heads;
+import io.waystation.internal.call.HeadCalls.Position;
+import io.waystation.internal.call.HeadCalls.Skip;
+import io.waystation.internal.call.None;
 import io.waystation.wire.ResponseCode;
+import io.waystation.wire.WireException;
 import io.waystation.wire.body.MessageQueue;
-import io.waystation.wire.body.TextTable;
 import io.waystation.wire.message.PropertiesWriter;
 import io.waystation.wire.message.PropertyName;
 import io.waystation.wire.message.StoredMessage;
-import io.waystation.wire.net.RemotingChannel;
 
-import java.util.HashMap;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 import java.util.stream.LongStream;
 
 /**
@@ -58,29 +64,29 @@ public final class QueueHeadProcessor {
         this.resets = resets;
     }
 
-    /** Responds with the heads of one group's queues, and the members that read them. */
-    public void list(RemotingChannel channel, RemotingCommand request) {
-        String group = request.requiredText("consumerGroup");
-        respond(
-                channel,
-                request,
-                table ->
-                        forEachHead(
-                                group,
-                                SCANNED_MAX,
-                                (topic, head) -> {
-                                    if (head.isFound()) {
-                                        table.put(
-                                                topic.name() + " " + head.queueId(),
-                                                head.offset()
-                                                        + " "
-                                                        + storedAtMs(topic, head)
-                                                        + " "
-                                                        + consumer(
-                                                                group,
-                                                                topic.queue(head.queueId())));
-                                    }
-                                }));
+    public void serve(CallTable calls) {
+        calls.read(HeadCalls.LIST, reader -> heads(reader.group()));
+        calls.read(HeadCalls.DELAYS, _ -> delays());
+        calls.serve(HeadCalls.SKIP, this::skip);
+    }
+
+    private Heads heads(String group) {
+        List<Position> positions = new ArrayList<>();
+        forEachHead(
+                group,
+                SCANNED_MAX,
+                (topic, head) -> {
+                    if (head.isFound()) {
+                        positions.add(position(group, topic, head));
+                    }
+                });
+        return new Heads(positions);
+    }
+
+    private Position position(String group, TopicSettings topic, Head head) {
+        String consumer = consumer(group, topic.queue(head.queueId()));
+        return new Position(
+                topic.name(), head.queueId(), head.offset(), storedAtMs(topic, head), consumer);
     }
 
     private String consumer(String group, long queue) {
@@ -90,19 +96,15 @@ public final class QueueHeadProcessor {
                 : session.readerOf(queue, context.view().lockOwner(group, queue));
     }
 
-    /** Responds with the age of each group's oldest head, and the number of its members. */
-    public void delays(RemotingChannel channel, RemotingCommand request) {
-        respond(
-                channel,
-                request,
-                table -> {
-                    for (ConsumerGroupSettings group : context.view().groups()) {
-                        long delayMs = delayMs(group.name());
-                        if (delayMs > 0) {
-                            table.put(group.name(), delayMs + " " + members(group.name()));
-                        }
-                    }
-                });
+    private Delays delays() {
+        List<Delay> delays = new ArrayList<>();
+        for (ConsumerGroupSettings group : context.view().groups()) {
+            long delayMs = delayMs(group.name());
+            if (delayMs > 0) {
+                delays.add(new Delay(group.name(), delayMs, members(group.name())));
+            }
+        }
+        return new Delays(delays);
     }
 
     private long delayMs(String group) {
@@ -134,60 +136,34 @@ public final class QueueHeadProcessor {
                 context.view().queue(topic, head.queueId()), head.offset());
     }
 
-    private void respond(
-            RemotingChannel channel, RemotingCommand request, Consumer<Map<String, String>> fill) {
-        context.read(
-                channel,
-                request,
-                () -> {
-                    Map<String, String> table = new HashMap<>();
-                    fill.accept(table);
-                    channel.respond(
-                            request.response(ResponseCode.SUCCESS)
-                                    .withBody(TextTable.encode(table)));
-                });
-    }
-
-    /**
-     * Moves a message to the dead letters. Responds with {@code NO_MESSAGE} unless it is the head.
-     */
-    public void skip(RemotingChannel channel, RemotingCommand request) {
-        String group = request.requiredText("consumerGroup");
-        int queueId = request.requiredInt("queueId");
-        long offset = request.requiredLong("offset");
-        TopicSettings topic = context.topicWithQueue(request.requiredText("topic"), queueId);
+    private void skip(Skip skip, Responder<None> responder) {
+        TopicSettings topic = context.topicWithQueue(skip.topic(), skip.queueId());
         sessions.resets().checkRoom();
-        context.read(
-                channel,
-                request,
-                () -> {
-                    Head head =
-                            new HeadFinder(context, sessions, group, topic)
-                                    .find(queueId, SCANNED_MAX)
-                                    .filter(found -> found.isFound() && found.offset() == offset)
-                                    .orElse(null);
-                    StoredMessage message =
-                            head == null
-                                    ? null
-                                    : RetryDraft.read(context.view().queue(topic, queueId), offset);
-                    if (head == null || message == null) {
-                        channel.respond(
-                                request.response(
-                                        ResponseCode.NO_MESSAGE,
-                                        "the message is not the group's next one"));
-                    } else {
-                        skip(channel, request, group, topic, head, message);
-                    }
-                });
+        responder.read(() -> {
+            Head head =
+                    new HeadFinder(context, sessions, skip.group(), topic)
+                            .find(skip.queueId(), SCANNED_MAX)
+                            .filter(found -> found.isFound() && found.offset() == skip.offset())
+                            .orElse(null);
+            StoredMessage message =
+                    head == null
+                            ? null
+                            : RetryDraft.read(
+                                    context.view().queue(topic, skip.queueId()), skip.offset());
+            if (head == null || message == null) {
+                throw new WireException(
+                        ResponseCode.NO_MESSAGE, "the message is not the group's next one");
+            }
+            skip(skip.group(), topic, head, message, responder.with(None.NONE));
+        });
     }
 
     private void skip(
-            RemotingChannel channel,
-            RemotingCommand request,
             String group,
             TopicSettings topic,
             Head head,
-            StoredMessage message) {
+            StoredMessage message,
+            Completion response) {
         QueueKey key = new QueueKey(group, topic.queue(head.queueId()));
         MessageQueue queue = new MessageQueue(topic.name(), context.group(), head.queueId());
         long next = head.offset() + 1;
@@ -217,7 +193,6 @@ public final class QueueHeadProcessor {
                         List.of(
                                 RetryDraft.of(
                                         message, target, properties, message.reconsumeTimes())),
-                        new OffsetResetProcessor.Reset(
-                                channel, request, delivery, Map.of(queue, next))));
+                        new OffsetResetProcessor.Reset(delivery, response)));
     }
 }

@@ -9,9 +9,17 @@ import io.waystation.broker.group.retention.RetentionControl;
 import io.waystation.broker.group.state.StateDigest;
 import io.waystation.broker.remoting.BrokerContext;
 import io.waystation.broker.remoting.BrokerOptions;
+import io.waystation.broker.remoting.CallTable;
 import io.waystation.broker.remoting.Refusals;
 import io.waystation.broker.stats.Series;
 import io.waystation.broker.stats.Traffic;
+import io.waystation.internal.call.PreviousRelease;
+import io.waystation.internal.call.ReplicaCalls;
+import io.waystation.internal.call.ReplicaCalls.Clients;
+import io.waystation.internal.call.ReplicaCalls.MessageCount;
+import io.waystation.internal.call.ReplicaCalls.ZoneCounts;
+import io.waystation.internal.status.BrokerStatus;
+import io.waystation.internal.status.ReplicaStatistics;
 import io.waystation.internal.store.StoreStatus;
 import io.waystation.spi.NodeId;
 import io.waystation.wire.RemotingCommand;
@@ -27,11 +35,10 @@ import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Collectors;
 
 /**
- * Reports the broker's runtime statistics and configuration under the keys that RocketMQ's tools
- * expect.
+ * Reports the replica's status to management, and its runtime statistics and configuration under
+ * the keys that RocketMQ's tools expect.
  */
 public final class RuntimeProcessor {
 
@@ -52,7 +59,21 @@ public final class RuntimeProcessor {
         startedMs = context.clock().wallMs();
     }
 
+    public void serve(CallTable calls) {
+        calls.read(ReplicaCalls.STATUS, _ -> status());
+        calls.read(ReplicaCalls.MESSAGE_COUNT, _ -> new MessageCount(messages.count()));
+        calls.read(ReplicaCalls.CLIENTS, _ -> new Clients(context.clients().list()));
+        calls.read(
+                ReplicaCalls.ZONE_TRAFFIC,
+                _ ->
+                        new ZoneCounts(
+                                context.options().zone(), context.traffic().zones().lastHour()));
+    }
+
     public void runtime(RemotingChannel channel, RemotingCommand request) {
+        if (request.has(PreviousRelease.DRAIN_FIELD)) {
+            throw new WireException(ResponseCode.SERVICE_NOT_AVAILABLE, PreviousRelease.REFUSAL);
+        }
         context.read(
                 channel,
                 request,
@@ -66,14 +87,8 @@ public final class RuntimeProcessor {
                         long waiting = context.view().pendingCount(topic);
                         table.put("waystation.waiting", Long.toString(waiting));
                     }
-                    if (request.optionalBoolean("zoneTraffic", false)) {
-                        table.putAll(context.traffic().zones().lastHour());
-                    }
-                    if (request.optionalBoolean("messageCount", false)) {
-                        table.put("waystation.messages", Long.toString(messages.count()));
-                    }
                     if (request.optionalBoolean("clients", false)) {
-                        table.putAll(context.clients().describe());
+                        PreviousRelease.addClients(table, context.clients().list());
                     }
                     channel.respond(
                             request.response(ResponseCode.SUCCESS)
@@ -81,13 +96,53 @@ public final class RuntimeProcessor {
                 });
     }
 
-    /** Reads the runtime statistics on a reader thread. They are empty if its queue is full. */
-    public CompletableFuture<Map<String, String>> status() {
-        CompletableFuture<Map<String, String>> status = new CompletableFuture<>();
-        if (!context.readers().execute(() -> status.complete(table()))) {
-            status.complete(Map.of());
+    /** Reads the status on a reader thread. There is none if its queue is full. */
+    public CompletableFuture<BrokerStatus> readStatus() {
+        CompletableFuture<BrokerStatus> status = new CompletableFuture<>();
+        if (!context.readers().execute(() -> status.complete(status()))) {
+            status.complete(BrokerStatus.NONE);
         }
         return status;
+    }
+
+    private BrokerStatus status() {
+        GroupStatus status = context.replica().status();
+        BrokerOptions options = context.options();
+        NodeId master = status.master();
+        return new BrokerStatus(
+                context.setup().node().value(),
+                options.zone(),
+                context.replica().strategy(options.strategy()),
+                options.replicas().options().minInSync(),
+                status.role().name().toLowerCase(Locale.ROOT),
+                status.term(),
+                master == null ? "" : master.value(),
+                status.inSync().stream().map(NodeId::value).toList(),
+                status.committedPosition(),
+                status.appendedPosition(),
+                context.view().storeStatus().holeBytes(),
+                statistics(status),
+                alarms.list());
+    }
+
+    private ReplicaStatistics statistics(GroupStatus status) {
+        Traffic traffic = context.traffic();
+        return new ReplicaStatistics(
+                Traffic.perSecond(traffic.in()),
+                Traffic.perSecond(traffic.out()),
+                usedRatio(context.setup().disk().get()),
+                heapRatio(),
+                traffic.latencyMs(),
+                (double) traffic.in().total(),
+                (double) traffic.out().total(),
+                traffic.repeatsTotal(),
+                (double) status.waitingBytes(),
+                traffic.sendLatencies().snapshot(),
+                context.rateLimits().counts());
+    }
+
+    private static double usedRatio(DiskUsage disk) {
+        return (double) (disk.total() - disk.usable()) / disk.total();
     }
 
     private Map<String, String> table() {
@@ -95,8 +150,9 @@ public final class RuntimeProcessor {
         addTraffic(table);
         addStore(table);
         addQueueMetrics(table);
-        addReplica(table);
+        table.put("waystation.weakness", context.durability().weakness());
         alarms.list().forEach(alarm -> alarm.addTo(table));
+        PreviousRelease.addStatus(table, status());
         return table;
     }
 
@@ -104,9 +160,7 @@ public final class RuntimeProcessor {
         Traffic traffic = context.traffic();
         Traffic.Days days = traffic.days();
         table.put("bootTimestamp", Long.toString(startedMs));
-        table.put("waystation.sendLatencyUs", traffic.sendLatencies().encode());
         traffic.addTo(table);
-        context.rateLimits().addTo(table);
         Duration up = Duration.ofMillis(context.clock().wallMs() - startedMs);
         table.put(
                 "runtime",
@@ -135,7 +189,7 @@ public final class RuntimeProcessor {
         table.put("commitLogMaxOffset", Long.toString(store.appliedPosition()));
         table.put("waystation.unreadDeleted", Long.toString(retentionControl.unreadDeleted()));
         table.put("commitLogDirCapacity", capacity(disk));
-        String used = Double.toString((double) (disk.total() - disk.usable()) / disk.total());
+        String used = Double.toString(usedRatio(disk));
         table.put("commitLogDiskRatio", used);
         table.put("consumeQueueDiskRatio", used);
         table.put(
@@ -171,30 +225,6 @@ public final class RuntimeProcessor {
             table.put(queue + "ThreadPoolQueueHeadWaitTimeMills", "0");
         }
         table.put("waitingSendBytes", Long.toString(context.replica().status().waitingBytes()));
-    }
-
-    /** Adds this replica's role, term and replication positions. The term is 0 if none is known. */
-    private void addReplica(Map<String, String> table) {
-        GroupStatus status = context.replica().status();
-        BrokerOptions options = context.options();
-        NodeId master = status.master();
-        table.put("waystation.latencyMs", Double.toString(context.traffic().latencyMs()));
-        table.put("waystation.heapRatio", Double.toString(heapRatio()));
-        table.put("waystation.zone", options.zone());
-        table.put("waystation.strategy", context.replica().strategy(options.strategy()));
-        table.put("waystation.weakness", context.durability().weakness());
-        table.put(
-                "waystation.minInSync", Integer.toString(options.replicas().options().minInSync()));
-        table.put("waystation.node", context.setup().node().value());
-        table.put("waystation.role", status.role().name().toLowerCase(Locale.ROOT));
-        table.put("waystation.term", Long.toString(status.term().value()));
-        table.put("waystation.master", master == null ? "" : master.value());
-        table.put(
-                "waystation.inSync",
-                status.inSync().stream().map(NodeId::value).collect(Collectors.joining(",")));
-        table.put("waystation.committed", Long.toString(status.committedPosition()));
-        table.put("waystation.appended", Long.toString(status.appendedPosition()));
-        table.put("waystation.holes", Long.toString(context.view().storeStatus().holeBytes()));
     }
 
     /**

@@ -16,8 +16,12 @@ import io.waystation.broker.limits.ClientCompatibility;
 import io.waystation.broker.rate.Permits;
 import io.waystation.broker.rate.PollPacer;
 import io.waystation.broker.remoting.BrokerContext;
+import io.waystation.broker.remoting.CallTable;
 import io.waystation.broker.remoting.Refusals;
+import io.waystation.broker.remoting.Responder;
 import io.waystation.broker.remoting.session.Sessions;
+import io.waystation.internal.call.HeadCalls;
+import io.waystation.internal.call.None;
 import io.waystation.spi.alarm.ReplicaAlarms;
 import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.ResponseCode;
@@ -363,15 +367,21 @@ public final class PopProcessor {
                 Refusals.responder(channel, request));
     }
 
-    public void release(RemotingChannel channel, RemotingCommand request) {
-        int queueId = request.requiredInt("queueId");
-        long queue = context.topicWithQueue(request.requiredText("topic"), queueId).queue(queueId);
-        popCommands.release(
-                new QueueKey(consumerGroup(request), queue), Refusals.responder(channel, request));
+    public void serve(CallTable calls) {
+        calls.serve(HeadCalls.RELEASE, this::release);
+    }
+
+    private void release(HeadCalls.Release release, Responder<None> responder) {
+        long queue =
+                context.topicWithQueue(release.topic(), release.queueId()).queue(release.queueId());
+        popCommands.release(new QueueKey(legal(release.group()), queue), responder.with(None.NONE));
     }
 
     private static String consumerGroup(RemotingCommand request) {
-        String group = request.requiredText("consumerGroup");
+        return legal(request.requiredText("consumerGroup"));
+    }
+
+    private static String legal(String group) {
         if (!Names.isLegalGroup(group)) {
             throw new WireException(ResponseCode.INVALID_PARAMETER, "illegal consumer group");
         }

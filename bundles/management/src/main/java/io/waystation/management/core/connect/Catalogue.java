@@ -23,8 +23,10 @@ final class Catalogue<S, T extends Comparable<T>> {
 
     private final UnaryOperator<Settings<S>> refresh;
     private final Function<S, T> converter;
-    private Settings<S> cached = Settings.unknown();
-    private List<T> all = List.of();
+    private final Snapshot<S, T> empty = new Snapshot<>(Settings.unknown(), List.of());
+    private volatile Snapshot<S, T> cached = empty;
+
+    private record Snapshot<S, T>(Settings<S> settings, List<T> sorted) {}
 
     /**
      * Creates an empty cache.
@@ -38,29 +40,27 @@ final class Catalogue<S, T extends Comparable<T>> {
     }
 
     /** Returns the current settings as the brokers report them. */
-    synchronized Settings<S> settings() {
-        Settings<S> now = refresh.apply(cached);
-        List<T> _ = entries(now);
-        return now;
+    Settings<S> settings() {
+        return read().settings;
     }
 
     /** Returns the current entries, sorted by name. */
-    synchronized List<T> current() {
-        return entries(refresh.apply(cached));
+    List<T> current() {
+        return read().sorted;
     }
 
-    private List<T> entries(Settings<S> now) {
-        if (now == cached) {
-            return all;
+    /** Holds no lock, so that readers do not wait for a silent master one after another. */
+    private Snapshot<S, T> read() {
+        Snapshot<S, T> known = cached;
+        Settings<S> settings = refresh.apply(known.settings);
+        if (settings == known.settings) {
+            return known;
         }
-        List<T> sorted = now.all().values().stream().map(converter).sorted().toList();
-        if (sorted.size() <= CACHED_MAX) {
-            cached = now;
-            all = sorted;
-        } else {
-            cached = Settings.unknown();
-            all = List.of();
-        }
-        return sorted;
+        Snapshot<S, T> now =
+                new Snapshot<>(
+                        settings,
+                        settings.all().values().stream().map(converter).sorted().toList());
+        cached = now.sorted.size() <= CACHED_MAX ? now : empty;
+        return now;
     }
 }

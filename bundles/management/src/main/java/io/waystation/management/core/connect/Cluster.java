@@ -9,8 +9,15 @@ import io.waystation.client.ProducerOptions;
 import io.waystation.client.Settings;
 import io.waystation.client.Waystation;
 import io.waystation.client.WaystationException;
+import io.waystation.internal.call.BrokerCall;
+import io.waystation.internal.call.CallCodec;
+import io.waystation.internal.call.None;
+import io.waystation.internal.call.PreviousRelease;
+import io.waystation.internal.call.ReplicaCalls;
+import io.waystation.internal.call.ReplicaCalls.DrainStatus;
 import io.waystation.internal.certificate.ClientCertificates;
 import io.waystation.internal.log.MessageLimits;
+import io.waystation.internal.status.BrokerStatus;
 import io.waystation.internal.tls.NodeTls;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
@@ -138,6 +145,49 @@ public final class Cluster implements AutoCloseable {
     }
 
     /**
+     * Sends a call to the replica at an address.
+     *
+     * @throws WaystationException its refusal; {@code UNAVAILABLE} if it runs another release
+     */
+    public <Q extends Record, R extends Record> R call(
+            String address, BrokerCall<Q, R> call, Q request) {
+        return admin().call(
+                        address,
+                        call.name(),
+                        CallCodec.encode(request),
+                        response -> CallCodec.decode(response, call.response()));
+    }
+
+    /** Sends a call to one broker group's master, and fails if there is none. */
+    public <Q extends Record, R extends Record> R callMaster(
+            String brokerGroup, BrokerCall<Q, R> call, Q request) {
+        return call(admin().topicsOf(brokerGroup).master(), call, request);
+    }
+
+    /** Sends a read to all masters at once, as {@link GroupCalls#query} does. */
+    public <Q extends Record, R extends Record> SortedMap<String, R> query(
+            BrokerCall<Q, R> call, Q request) {
+        return brokerGroups().query(group -> call(group.master(), call, request));
+    }
+
+    /** Reads the status of the replica at an address, also during a rolling upgrade. */
+    public BrokerStatus status(String address) {
+        try {
+            return call(address, ReplicaCalls.STATUS, None.NONE);
+        } catch (WaystationException e) {
+            if (PreviousRelease.mayHaveResponded(e.responseCode())) {
+                return PreviousRelease.status(admin().brokerRuntime(address));
+            }
+            throw e;
+        }
+    }
+
+    /** Asks a broker group's master whether the group is drained, and whether it has JMS data. */
+    public DrainStatus drainStatus(String brokerGroup) {
+        return callMaster(brokerGroup, ReplicaCalls.DRAIN_STATUS, None.NONE);
+    }
+
+    /**
      * Waits while a broker group elects a master, so that a change does not miss what that group
      * has. Returns the masters that respond, and records the other groups as omitted.
      */
@@ -241,6 +291,7 @@ public final class Cluster implements AutoCloseable {
                                     .tls(clientTls())
                                     .credentials(keys)
                                     .ownBrokersOnly(true)
+                                    .groupExecutor(Omissions::startInheriting)
                                     .callTimeoutMs(CALL_MS_MAX)
                                     .connectTimeoutMs(CALL_MS_MAX)
                                     .ioThreads(1)

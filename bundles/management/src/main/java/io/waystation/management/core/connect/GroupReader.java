@@ -1,9 +1,11 @@
 package io.waystation.management.core.connect;
 
-import io.waystation.client.Admin;
 import io.waystation.client.WaystationException;
 import io.waystation.controller.GroupRecord;
 import io.waystation.controller.admin.ControllerView;
+import io.waystation.internal.call.BrokerCall;
+import io.waystation.internal.call.None;
+import io.waystation.internal.status.BrokerStatus;
 import io.waystation.management.Dynamic;
 import io.waystation.management.ManagementException;
 import io.waystation.management.core.connect.BrokerGroup.Knowledge;
@@ -25,12 +27,14 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.BiFunction;
+import java.util.function.Supplier;
 
 /**
  * Builds the state of broker groups by combining the controller's records with the status that the
@@ -138,32 +142,36 @@ public final class GroupReader {
     }
 
     private Map<String, List<ReplicaFacts>> queryStatus(Map<String, List<String>> addresses) {
-        Admin admin = cluster.admin();
         StatusRelay relay = relays.find().orElse(null);
-        return query(addresses, (group, address) -> status(admin, relay, group, address));
+        return query(addresses, (group, address) -> status(relay, group, address));
     }
 
-    private static ReplicaFacts status(
-            Admin admin, @Nullable StatusRelay relay, String group, String address) {
-        ReplicaFacts direct =
+    private ReplicaFacts status(@Nullable StatusRelay relay, String group, String address) {
+        Optional<BrokerStatus> direct =
                 relay != null && relay.isClosed(group, address)
-                        ? new ReplicaFacts(address, Map.of())
-                        : queryReplicas(admin, address, Admin::brokerRuntime);
-        Map<String, String> relayed =
-                relay == null || !direct.node().isEmpty() ? Map.of() : relay.status(group, address);
-        return relayed.isEmpty() ? direct : ReplicaFacts.relayed(address, relayed);
+                        ? Optional.empty()
+                        : ifResponding(address, () -> cluster.status(address));
+        if (direct.isPresent() || relay == null) {
+            return new ReplicaFacts(address, direct.orElse(BrokerStatus.NONE));
+        }
+        BrokerStatus relayed = relay.status(group, address);
+        return new ReplicaFacts(address, relayed, !relayed.equals(BrokerStatus.NONE));
     }
 
     /**
-     * Sends a request to every replica that the name servers list, and returns the responses by
-     * group.
-     *
-     * @param request sends the request to the broker at an address
+     * Sends a call to every replica that the name servers list, and returns the responses. The
+     * group of a replica that does not respond is recorded as {@linkplain Omissions omitted}.
      */
-    public Map<String, List<ReplicaFacts>> queryReplicas(
-            BiFunction<Admin, String, Map<String, String>> request) {
-        Admin admin = cluster.admin();
-        return query(routedAddresses(), (_, address) -> queryReplicas(admin, address, request));
+    public <R extends Record> List<R> queryReplicas(BrokerCall<None, R> call) {
+        List<R> responses = new ArrayList<>();
+        query(
+                        routedAddresses(),
+                        (_, address) ->
+                                ifResponding(address, () -> cluster.call(address, call, None.NONE)))
+                .forEach((group, replicas) ->
+                        replicas.forEach(each ->
+                                each.ifPresentOrElse(responses::add, () -> Omissions.add(group))));
+        return responses;
     }
 
     private Map<String, List<String>> routedAddresses() {
@@ -176,12 +184,12 @@ public final class GroupReader {
         return addresses;
     }
 
-    private static Map<String, List<ReplicaFacts>> query(
-            Map<String, List<String>> addresses, BiFunction<String, String, ReplicaFacts> request) {
-        Map<String, List<CompletableFuture<ReplicaFacts>>> pending = new TreeMap<>();
+    private static <R> Map<String, List<R>> query(
+            Map<String, List<String>> addresses, BiFunction<String, String, R> request) {
+        Map<String, List<CompletableFuture<R>>> pending = new TreeMap<>();
         // Query the replicas concurrently, so that one that hangs does not delay the others.
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
-            BiFunction<String, String, CompletableFuture<ReplicaFacts>> ask =
+            BiFunction<String, String, CompletableFuture<R>> ask =
                     (group, address) ->
                             CompletableFuture.supplyAsync(
                                     () -> request.apply(group, address), threads);
@@ -190,19 +198,18 @@ public final class GroupReader {
                             group,
                             replicas.stream().map(address -> ask.apply(group, address)).toList()));
         }
-        Map<String, List<ReplicaFacts>> reports = new LinkedHashMap<>();
+        Map<String, List<R>> reports = new LinkedHashMap<>();
         pending.forEach((name, responses) ->
                 reports.put(name, responses.stream().map(CompletableFuture::join).toList()));
         return reports;
     }
 
-    private static ReplicaFacts queryReplicas(
-            Admin admin, String address, BiFunction<Admin, String, Map<String, String>> request) {
+    private static <R> Optional<R> ifResponding(String address, Supplier<R> request) {
         try {
-            return new ReplicaFacts(address, request.apply(admin, address));
-        } catch (WaystationException e) {
+            return Optional.of(request.get());
+        } catch (WaystationException | ManagementException e) {
             LOG.debug("{} does not respond: {}", address, e.toString());
-            return new ReplicaFacts(address, Map.of());
+            return Optional.empty();
         }
     }
 

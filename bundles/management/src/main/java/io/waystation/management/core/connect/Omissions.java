@@ -55,6 +55,13 @@ public final class Omissions {
         return CURRENT.isBound() ? Optional.of(CURRENT.get()) : Optional.empty();
     }
 
+    /** Starts a task that belongs to the current work on a thread of its own. */
+    static void startInheriting(Runnable task) {
+        UnknownGroups unknown = current().orElse(null);
+        Thread.startVirtualThread(
+                unknown == null ? task : () -> ScopedValue.where(CURRENT, unknown).run(task));
+    }
+
     /** Returns a function that belongs to the current work, on whichever thread it runs. */
     static <T, R> Function<T, R> inherited(Function<T, R> step) {
         UnknownGroups unknown = current().orElse(null);

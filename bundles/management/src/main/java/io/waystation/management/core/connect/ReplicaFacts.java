@@ -8,34 +8,21 @@ import io.waystation.spi.alarm.ReplicaAlarm;
 
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.stream.Stream;
 
 /**
  * The status that a replica has reported, together with the replica's address. Immutable.
  *
  * @param isRelayed whether its node supplied the status, because its client port did not respond
- * @param repeats the messages that it has acknowledged as repeats since its node started
  */
-public record ReplicaFacts(String address, BrokerStatus status, boolean isRelayed, long repeats) {
+public record ReplicaFacts(String address, BrokerStatus status, boolean isRelayed) {
 
     /** The status of a replica that does not respond. */
-    public static final ReplicaFacts NONE = new ReplicaFacts("", Map.of());
+    public static final ReplicaFacts NONE = new ReplicaFacts("", BrokerStatus.NONE);
 
-    /**
-     * Creates an instance from the key-value table that a broker returns as its runtime
-     * information.
-     */
-    public ReplicaFacts(String address, Map<String, String> table) {
-        this(address, BrokerStatus.decode(table), false, repeatsIn(table));
-    }
-
-    static ReplicaFacts relayed(String address, Map<String, String> table) {
-        return new ReplicaFacts(address, BrokerStatus.decode(table), true, repeatsIn(table));
-    }
-
-    private static long repeatsIn(Map<String, String> table) {
-        return Long.parseLong(table.getOrDefault("waystation.repeats", "0"));
+    /** Creates an instance from the status that the replica's client port has supplied. */
+    public ReplicaFacts(String address, BrokerStatus status) {
+        this(address, status, false);
     }
 
     public String node() {

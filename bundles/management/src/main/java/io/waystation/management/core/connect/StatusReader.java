@@ -1,7 +1,8 @@
 package io.waystation.management.core.connect;
 
-import io.waystation.client.Admin;
 import io.waystation.client.WaystationException;
+import io.waystation.internal.call.None;
+import io.waystation.internal.call.ReplicaCalls;
 import io.waystation.internal.status.BrokerStatus;
 import io.waystation.internal.status.ReplicaStatistics;
 import io.waystation.management.core.connect.ClusterStatus.Group;
@@ -21,9 +22,10 @@ public final class StatusReader {
     private StatusReader() {}
 
     public static ClusterStatus read(Cluster cluster) {
-        Admin admin = cluster.admin();
         List<Group> groups =
-                Requests.map(admin.brokerGroups().routes().values(), broker -> read(admin, broker))
+                Requests.map(
+                                cluster.brokerGroups().routes().values(),
+                                broker -> read(cluster, broker))
                         .stream()
                         .sorted((a, b) -> a.name().compareTo(b.name()))
                         .toList();
@@ -31,25 +33,22 @@ public final class StatusReader {
     }
 
     /** Reads a group's status from its master, if it has one that responds. */
-    private static Group read(Admin admin, BrokerData broker) {
+    private static Group read(Cluster cluster, BrokerData broker) {
         String master = broker.addresses().get(0L);
         if (master == null) {
             return group(broker, BrokerStatus.NONE, -1);
         }
         try {
-            return group(
-                    broker,
-                    BrokerStatus.decode(admin.brokerRuntime(master)),
-                    messageCount(admin, master));
+            return group(broker, cluster.status(master), messageCount(cluster, master));
         } catch (WaystationException e) {
             LOG.debug("{} does not respond: {}", broker.brokerName(), e.toString());
             return group(broker, BrokerStatus.NONE, -1);
         }
     }
 
-    private static long messageCount(Admin admin, String master) {
+    private static long messageCount(Cluster cluster, String master) {
         try {
-            return admin.messageCount(master);
+            return cluster.call(master, ReplicaCalls.MESSAGE_COUNT, None.NONE).messages();
         } catch (WaystationException e) {
             LOG.debug("Failed to count the messages at {}: {}", master, e.toString());
             return -1;
@@ -67,7 +66,7 @@ public final class StatusReader {
                 !status.equals(BrokerStatus.NONE),
                 statistics.inPerSecond(),
                 statistics.outPerSecond(),
-                (long) statistics.storedTotal(),
+                (long) statistics.inTotal(),
                 statistics.diskRatio() * 100,
                 messages);
     }

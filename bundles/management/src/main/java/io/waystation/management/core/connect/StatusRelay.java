@@ -1,6 +1,6 @@
 package io.waystation.management.core.connect;
 
-import java.util.Map;
+import io.waystation.internal.status.BrokerStatus;
 
 /**
  * Reads a replica's status from its node when its client port does not respond, so that a closed
@@ -12,7 +12,8 @@ public interface StatusRelay {
     boolean isClosed(String group, String address);
 
     /**
-     * Returns a replica's runtime information; empty if it does not run. Blocks for 2 s at most.
+     * Returns a replica's status; {@link BrokerStatus#NONE} if it does not run. Blocks for 2 s at
+     * most.
      */
-    Map<String, String> status(String group, String address);
+    BrokerStatus status(String group, String address);
 }

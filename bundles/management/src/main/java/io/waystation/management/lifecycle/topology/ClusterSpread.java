@@ -111,7 +111,6 @@ public final class ClusterSpread {
                             + " primary of all broker groups, or some have their own site settings."
                             + " Create the groups and choose those of each topic separately");
         }
-        return new SpreadPlan(
-                access, cluster.admin(), new JmsManagement(access.context(), cluster));
+        return new SpreadPlan(access, cluster, new JmsManagement(access.context(), cluster));
     }
 }

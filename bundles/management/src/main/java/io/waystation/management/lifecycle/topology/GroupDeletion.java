@@ -60,7 +60,7 @@ record GroupDeletion(
         TopologyRules.refusal(state, new TopologyChange.SetDraining(group, true))
                 .ifPresent(obstacles::add);
         try {
-            if (cluster.admin().topicsOf(name).drainStatus().hasJmsData()) {
+            if (cluster.drainStatus(name).hasJmsData()) {
                 obstacles.add(
                         Text.of(
                                 "BROKER_GROUP_HAS_JMS",
@@ -155,7 +155,7 @@ record GroupDeletion(
 
     /** Returns why the draining group cannot be deleted yet, or empty if it can. */
     Optional<Text> waitingFor() {
-        if (!cluster.admin().topicsOf(name).drainStatus().isDraining()) {
+        if (!cluster.drainStatus(name).isDraining()) {
             return Optional.of(
                     Text.of(
                             "DELETION_AWAITS_DRAIN",
@@ -213,7 +213,7 @@ record GroupDeletion(
 
     private void awaitDraining() {
         TopologyAccess.await(
-                () -> cluster.admin().topicsOf(name).drainStatus().isDraining(),
+                () -> cluster.drainStatus(name).isDraining(),
                 Text.of(
                         "DRAIN_UNCONFIRMED",
                         "Broker group {0} is marked as draining, but has not confirmed it; try"

@@ -205,7 +205,7 @@ public final class GroupLifecycle {
 
     private TopicExpansion expansion(String name) {
         return new TopicExpansion(
-                cluster.admin(), topics, new JmsManagement(context, cluster), definition(name));
+                cluster, topics, new JmsManagement(context, cluster), definition(name));
     }
 
     GroupDeletion deletion(String name, boolean force) {

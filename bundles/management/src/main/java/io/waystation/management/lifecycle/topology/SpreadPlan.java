@@ -1,6 +1,5 @@
 package io.waystation.management.lifecycle.topology;
 
-import io.waystation.client.Admin;
 import io.waystation.controller.Configuration;
 import io.waystation.controller.ControllerState;
 import io.waystation.internal.route.FloatingAddress;
@@ -9,6 +8,7 @@ import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.Rejection;
 import io.waystation.management.core.connect.BrokerGroup;
+import io.waystation.management.core.connect.Cluster;
 import io.waystation.management.lifecycle.topology.TopologyPlan.Kind;
 import io.waystation.management.lifecycle.topology.TopologyPlan.Step;
 import io.waystation.management.messaging.jms.JmsManagement;
@@ -53,20 +53,21 @@ final class SpreadPlan {
      *
      * @throws ManagementException INVALID if no group is replicated
      */
-    SpreadPlan(TopologyAccess access, Admin admin, JmsManagement jms) {
+    SpreadPlan(TopologyAccess access, Cluster cluster, JmsManagement jms) {
         this.access = access;
         state = access.state();
         existing = access.reader().read().groups();
         placement =
                 TopicPlacement.read(
-                        admin,
+                        cluster,
                         jms,
                         existing.stream().map(BrokerGroup::name).collect(Collectors.toSet()));
         List<BrokerGroup> suitable =
                 existing.stream()
                         .filter(group -> group.members().size() > 1)
                         .filter(group -> !TopologyAccess.group(state, group.name()).isDraining())
-                        .filter(group -> admin.topicsOf(group.name()).weakness().isEmpty())
+                        .filter(group ->
+                                cluster.admin().topicsOf(group.name()).weakness().isEmpty())
                         .toList();
         if (suitable.isEmpty()) {
             throw Reason.INVALID.because(

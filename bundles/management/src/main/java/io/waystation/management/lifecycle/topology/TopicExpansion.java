@@ -1,7 +1,7 @@
 package io.waystation.management.lifecycle.topology;
 
-import io.waystation.client.Admin;
 import io.waystation.internal.topology.GroupDefinition;
+import io.waystation.management.core.connect.Cluster;
 import io.waystation.management.lifecycle.topology.TopologyPlan.Kind;
 import io.waystation.management.lifecycle.topology.TopologyPlan.Step;
 import io.waystation.management.messaging.Topics;
@@ -29,18 +29,18 @@ final class TopicExpansion {
      */
     private final Map<String, Set<String>> targets = new TreeMap<>();
 
-    TopicExpansion(Admin admin, Topics topics, JmsManagement jms, GroupDefinition group) {
+    TopicExpansion(Cluster cluster, Topics topics, JmsManagement jms, GroupDefinition group) {
         this.topics = topics;
         String name = group.name().value();
         if (group.isDraining()) {
             obstacles.add(
                     Text.of("BROKER_GROUP_DRAINING", "Broker group {0} is being deleted", name));
         }
-        Set<String> groups = new TreeSet<>(admin.brokerGroups().requireAll().keySet());
+        Set<String> groups = new TreeSet<>(cluster.brokerGroups().requireAll().keySet());
         groups.add(name);
-        TopicPlacement placement = TopicPlacement.read(admin, jms, groups);
+        TopicPlacement placement = TopicPlacement.read(cluster, jms, groups);
         // A weaker group gets a topic only if it is named.
-        boolean isDefault = admin.topicsOf(name).weakness().isEmpty();
+        boolean isDefault = cluster.admin().topicsOf(name).weakness().isEmpty();
         for (String topic : placement.topics().keySet()) {
             Set<String> target = new TreeSet<>(placement.groupsOf(topic));
             if (!target.add(name)) {

@@ -2,6 +2,7 @@ package io.waystation.management.lifecycle.topology;
 
 import io.waystation.client.Admin;
 import io.waystation.client.GroupTopics;
+import io.waystation.management.core.connect.Cluster;
 import io.waystation.management.core.connect.Topic;
 import io.waystation.management.messaging.jms.JmsDestination;
 import io.waystation.management.messaging.jms.JmsManagement;
@@ -20,18 +21,17 @@ import java.util.stream.Collectors;
  */
 record TopicPlacement(Map<String, Map<String, TopicConfig>> topics, Set<String> linked) {
     /** Queries the masters of the given groups, all of which must respond. */
-    static TopicPlacement read(Admin admin, JmsManagement jms, Set<String> groups) {
+    static TopicPlacement read(Cluster cluster, JmsManagement jms, Set<String> groups) {
         Map<String, Map<String, TopicConfig>> topics = new TreeMap<>();
         for (String group : groups) {
-            for (TopicConfig topic : admin.topicsOf(group).all().values()) {
+            for (TopicConfig topic : cluster.admin().topicsOf(group).all().values()) {
                 if (Topic.isUserTopic(topic.topicName())) {
                     topics.computeIfAbsent(topic.topicName(), _ -> new TreeMap<>())
                             .put(group, topic);
                 }
             }
         }
-        boolean usesJms =
-                groups.stream().anyMatch(each -> admin.topicsOf(each).drainStatus().hasJmsData());
+        boolean usesJms = groups.stream().anyMatch(each -> cluster.drainStatus(each).hasJmsData());
         return new TopicPlacement(
                 topics,
                 usesJms

@@ -2,6 +2,9 @@ package io.waystation.management.monitoring.metrics;
 
 import io.waystation.client.GroupTopics;
 import io.waystation.client.WaystationException;
+import io.waystation.internal.call.HeadCalls;
+import io.waystation.internal.call.HeadCalls.Delay;
+import io.waystation.internal.call.None;
 import io.waystation.management.core.connect.BrokerGroup;
 import io.waystation.management.core.connect.Cluster;
 import io.waystation.management.core.connect.ConsumerGroup;
@@ -53,14 +56,14 @@ public final class ConsumerSamples {
         try {
             GroupTopics master = cluster.admin().topicsOf(brokerGroup);
             List<ConsumerHealth> figures = new ArrayList<>();
-            master.consumerDelays()
-                    .forEach((group, text) ->
-                            figures.add(
-                                    new ConsumerHealth(
-                                            group,
-                                            number(text, 0),
-                                            isAbsent(group, number(text, 1)),
-                                            0)));
+            for (Delay each : cluster.call(master.master(), HeadCalls.DELAYS, None.NONE).groups()) {
+                figures.add(
+                        new ConsumerHealth(
+                                each.group(),
+                                each.delayMs(),
+                                isAbsent(each.group(), each.members()),
+                                0));
+            }
             master.countDeadLetters(Cluster.CONSOLE_GROUP)
                     .forEach((group, text) ->
                             figures.add(new ConsumerHealth(group, 0, false, number(text, 1))));

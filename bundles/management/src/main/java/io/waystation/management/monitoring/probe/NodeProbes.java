@@ -4,6 +4,7 @@ import io.waystation.internal.alarm.NodeAlarmSource;
 import io.waystation.internal.env.BackgroundExecutor;
 import io.waystation.internal.health.ClientPortHealth;
 import io.waystation.internal.health.LocalReplicas;
+import io.waystation.internal.status.BrokerStatus;
 import io.waystation.internal.topology.ClusterTopology;
 import io.waystation.internal.topology.Topology;
 import io.waystation.internal.transport.NodeTransport;
@@ -34,7 +35,6 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.LongSummaryStatistics;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -58,12 +58,11 @@ public final class NodeProbes implements ClientPortHealth, NodeAlarmSource, Stat
     private static final Logger LOG = LoggerFactory.getLogger(NodeProbes.class);
     private static final int TASKS_MAX = 64;
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(2);
-    private static final NodeCall<String, Status> STATUS =
-            new NodeCall<>("probe.status", String.class, Status.class, CALL_TIMEOUT).readOnly();
+    private static final NodeCall<String, BrokerStatus> STATUS =
+            new NodeCall<>("probe.replicaStatus", String.class, BrokerStatus.class, CALL_TIMEOUT)
+                    .readOnly();
     private static final NodeCall<String, Outages> OUTAGES =
             new NodeCall<>("probe.outages", String.class, Outages.class, CALL_TIMEOUT).readOnly();
-
-    record Status(Map<String, String> table) {}
 
     record Outages(List<Outage> outages) {}
 
@@ -255,21 +254,19 @@ public final class NodeProbes implements ClientPortHealth, NodeAlarmSource, Stat
     }
 
     @Override
-    public Map<String, String> status(String group, String address) {
+    public BrokerStatus status(String group, String address) {
         return call(reports.current().nodeAt(group, address), STATUS, group)
-                .map(Status::table)
-                .orElse(Map.of());
+                .orElse(BrokerStatus.NONE);
     }
 
-    private Status localStatus(String group) {
+    private BrokerStatus localStatus(String group) {
         LocalReplicas local = replicas;
-        return new Status(
-                local == null
-                        ? Map.of()
-                        : local.status(new GroupName(group))
-                                .completeOnTimeout(
-                                        Map.of(), CALL_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
-                                .join());
+        return local == null
+                ? BrokerStatus.NONE
+                : local.status(new GroupName(group))
+                        .completeOnTimeout(
+                                BrokerStatus.NONE, CALL_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+                        .join();
     }
 
     @Deactivate

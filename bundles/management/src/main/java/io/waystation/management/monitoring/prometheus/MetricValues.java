@@ -12,6 +12,7 @@ import io.prometheus.metrics.model.snapshots.MetricMetadata;
 import io.prometheus.metrics.model.snapshots.MetricSnapshot;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import io.prometheus.metrics.model.snapshots.PrometheusNaming;
+import io.waystation.internal.status.Latencies;
 import io.waystation.spi.management.PluginMetric;
 
 import java.util.ArrayList;
@@ -19,7 +20,6 @@ import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 
 /** The values of all exported Prometheus metrics at one point in time. Not thread-safe. */
 public final class MetricValues {
@@ -68,17 +68,11 @@ public final class MetricValues {
         numbers.computeIfAbsent(metric, _ -> new HashMap<>()).put(labels, value);
     }
 
-    /**
-     * Sets a histogram metric from the text that brokers report. The text holds the sum, followed
-     * by each bucket's upper bound and count. Its times are in microseconds.
-     */
-    public void setHistogram(Metric metric, String label, String encoded) {
-        double[] parts =
-                Stream.of(encoded.split(" ", -1)).mapToDouble(Double::parseDouble).toArray();
+    public void setHistogram(Metric metric, String label, Latencies latencies) {
         ClassicHistogramBuckets.Builder buckets = ClassicHistogramBuckets.builder();
-        for (int i = 1; i + 1 < parts.length; i += 2) {
-            buckets.bucket(parts[i] / US_PER_SECOND, (long) parts[i + 1]);
-        }
+        latencies
+                .buckets()
+                .forEach(each -> buckets.bucket(each.boundUs() / US_PER_SECOND, each.count()));
         Labels labels = labels(metric, label);
         histograms
                 .computeIfAbsent(metric, _ -> new HashMap<>())
@@ -87,7 +81,7 @@ public final class MetricValues {
                         HistogramDataPointSnapshot.builder()
                                 .labels(labels)
                                 .classicHistogramBuckets(buckets.build())
-                                .sum(parts[0] / US_PER_SECOND)
+                                .sum((double) latencies.sumUs() / US_PER_SECOND)
                                 .build());
     }
 

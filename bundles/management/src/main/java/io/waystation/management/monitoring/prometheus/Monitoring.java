@@ -267,7 +267,7 @@ public final class Monitoring {
         ReplicaStatistics statistics = facts.statistics();
         values.set(Metric.MESSAGES_IN_TOTAL, group, statistics.inTotal());
         values.set(Metric.MESSAGES_OUT_TOTAL, group, statistics.outTotal());
-        values.set(Metric.REPEATS_TOTAL, group, (double) facts.repeats());
+        values.set(Metric.REPEATS_TOTAL, group, (double) statistics.repeats());
         values.set(Metric.SEND_QUEUE_BYTES, group, statistics.sendQueueBytes());
         values.set(Metric.DISK_USED_RATIO, group, statistics.diskRatio());
         QuotaMetrics.add(values, group, statistics.rateLimits());
@@ -276,9 +276,8 @@ public final class Monitoring {
         if (facts.term().number() > 0) {
             values.set(Metric.ELECTIONS_TOTAL, group, (double) facts.term().number());
         }
-        String latencies = statistics.latencyHistogram();
-        if (!latencies.isEmpty()) {
-            values.setHistogram(Metric.SEND_LATENCY_SECONDS, group, latencies);
+        if (!statistics.latencies().buckets().isEmpty()) {
+            values.setHistogram(Metric.SEND_LATENCY_SECONDS, group, statistics.latencies());
         }
     }
 

@@ -1,8 +1,8 @@
 package io.waystation.management.security.acl;
 
-import io.waystation.client.Admin;
 import io.waystation.controller.KeyValues;
 import io.waystation.internal.access.ClientKeys;
+import io.waystation.internal.call.ReplicaCalls;
 import io.waystation.management.Action;
 import io.waystation.management.ActionContext;
 import io.waystation.management.Change;
@@ -140,10 +140,7 @@ public final class ClientUsers {
                                 StoredClientUsers.isOn(shared.current().values()),
                                 choice.isMade(),
                                 choice.guard().isClosed(),
-                                SeenClient.of(
-                                        reader.queryReplicas(Admin::clients).values().stream()
-                                                .flatMap(List::stream)
-                                                .toList())));
+                                SeenClient.of(reader.queryReplicas(ReplicaCalls.CLIENTS))));
     }
 
     /**

@@ -1,7 +1,7 @@
 package io.waystation.management.security.acl;
 
-import io.waystation.internal.status.BrokerStatus;
-import io.waystation.management.core.connect.ReplicaFacts;
+import io.waystation.internal.call.ReplicaCalls.Client;
+import io.waystation.internal.call.ReplicaCalls.Clients;
 import io.waystation.spi.text.Text;
 
 import java.util.Collection;
@@ -22,10 +22,10 @@ public record SeenClient(String id, String address, String accessKey, Text refus
      * Merges the clients that the brokers report. A client counts as rejected if any broker rejects
      * it.
      */
-    static List<SeenClient> of(Collection<ReplicaFacts> brokers) {
+    static List<SeenClient> of(Collection<Clients> brokers) {
         Map<String, SeenClient> all = new TreeMap<>();
-        for (ReplicaFacts broker : brokers) {
-            for (BrokerStatus.Client client : broker.status().clients()) {
+        for (Clients broker : brokers) {
+            for (Client client : broker.clients()) {
                 all.merge(
                         client.id(),
                         new SeenClient(

@@ -7,9 +7,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.waystation.controller.GroupRecord;
 import io.waystation.controller.Registration;
+import io.waystation.internal.call.PreviousRelease;
 import io.waystation.internal.mastership.ReplicaIdentity;
 import io.waystation.internal.mastership.ReplicaReport;
 import io.waystation.internal.replication.ZonePolicy;
+import io.waystation.internal.status.BrokerStatus;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.cluster.Drain;
@@ -83,17 +85,18 @@ final class BrokerGroupTest {
     private static ReplicaFacts report(String node, String role, long appended) {
         return new ReplicaFacts(
                 node + ":10911",
-                Map.of(
-                        "waystation.node", node,
-                        "waystation.zone", "room-1",
-                        "waystation.role", role,
-                        "waystation.master", "n1",
-                        "waystation.term", Long.toString(TERM.value()),
-                        "waystation.inSync", "n1,n2",
-                        "waystation.strategy", "sync",
-                        "waystation.minInSync", "2",
-                        "waystation.committed", "600",
-                        "waystation.appended", Long.toString(appended)));
+                PreviousRelease.status(
+                        Map.of(
+                                "waystation.node", node,
+                                "waystation.zone", "room-1",
+                                "waystation.role", role,
+                                "waystation.master", "n1",
+                                "waystation.term", Long.toString(TERM.value()),
+                                "waystation.inSync", "n1,n2",
+                                "waystation.strategy", "sync",
+                                "waystation.minInSync", "2",
+                                "waystation.committed", "600",
+                                "waystation.appended", Long.toString(appended))));
     }
 
     @Test
@@ -159,7 +162,8 @@ final class BrokerGroupTest {
     @Test
     void groupWithUnreachableReplicaHasNoMaster() {
         BrokerGroup group =
-                GroupReader.standalone("g1", List.of(new ReplicaFacts("h:10911", Map.of())));
+                GroupReader.standalone(
+                        "g1", List.of(new ReplicaFacts("h:10911", BrokerStatus.NONE)));
         assertEquals("", group.master());
         assertEquals("", group.term());
         assertEquals(Replica.State.SILENT, group.replicas().getFirst().state());

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.waystation.internal.call.PreviousRelease;
 import io.waystation.management.core.connect.ReplicaFacts;
 import io.waystation.management.lifecycle.resilience.ClusterLayout.Health;
 import io.waystation.management.lifecycle.resilience.ClusterLayout.Member;
@@ -116,7 +117,13 @@ class ResilienceCheckTest {
                 Set.of(
                         "ERROR Active alarm: REPLICA_DAMAGED, g1@n1. Own damage." + remedy,
                         "WARNING Active alarm: REPLICA_DAMAGED, g1@n1. Repaired." + remedy),
-                AlarmFindings.of(Map.of(), Map.of("g1", List.of(new ReplicaFacts("", runtime))))
+                AlarmFindings.of(
+                                Map.of(),
+                                Map.of(
+                                        "g1",
+                                        List.of(
+                                                new ReplicaFacts(
+                                                        "", PreviousRelease.status(runtime)))))
                         .stream()
                         .map(finding -> finding.severity() + " " + finding.message())
                         .collect(Collectors.toSet()));

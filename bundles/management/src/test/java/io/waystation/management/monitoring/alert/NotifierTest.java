@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 
+import io.waystation.internal.call.PreviousRelease;
 import io.waystation.management.core.connect.ReplicaFacts;
 import io.waystation.management.core.outbound.Outbound;
 import io.waystation.management.core.rpc.NodeCalls;
@@ -467,8 +468,10 @@ final class NotifierTest {
         Node node = alone();
         Map<String, String> runtime = new HashMap<>(Map.of("waystation.node", "n2"));
         new ReplicaAlarm("PLUGIN_FAULT", "a.b", 7, "The link is\r\ndown").addTo(runtime);
-        node.board.collect(5, Map.of("g1", List.of(new ReplicaFacts("", runtime))));
-        node.board.collect(6, Map.of("g1", List.of(new ReplicaFacts("", runtime))));
+        node.board.collect(
+                5, Map.of("g1", List.of(new ReplicaFacts("", PreviousRelease.status(runtime)))));
+        node.board.collect(
+                6, Map.of("g1", List.of(new ReplicaFacts("", PreviousRelease.status(runtime)))));
         assertEquals(
                 List.of(
                         new Alarm(

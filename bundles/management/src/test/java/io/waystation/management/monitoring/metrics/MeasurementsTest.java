@@ -3,6 +3,10 @@ package io.waystation.management.monitoring.metrics;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import io.waystation.internal.call.PreviousRelease;
+import io.waystation.internal.call.ReplicaCalls.ZoneCount;
+import io.waystation.internal.call.ReplicaCalls.ZoneCounts;
+import io.waystation.internal.status.BrokerStatus;
 import io.waystation.management.core.connect.ReplicaFacts;
 import io.waystation.management.messaging.ZoneTraffic;
 import io.waystation.management.messaging.ZoneTraffic.Share;
@@ -18,16 +22,20 @@ final class MeasurementsTest {
     private static ReplicaFacts report(String node, String role, long appended) {
         return new ReplicaFacts(
                 node + ":10911",
-                Map.of(
-                        "putTps", role.equals("master") ? "12.50 3.00 1.00" : "0.00 0.00 0.00",
-                        "getTransferredTps", "2.00 0.00 0.00",
-                        "commitLogDiskRatio", "0.25",
-                        "waystation.heapRatio", "0.5",
-                        "waystation.latencyMs", "1.5",
-                        "waystation.node", node,
-                        "waystation.role", role,
-                        "waystation.term", "7",
-                        "waystation.appended", Long.toString(appended)));
+                PreviousRelease.status(
+                        Map.of(
+                                "putTps",
+                                        role.equals("master")
+                                                ? "12.50 3.00 1.00"
+                                                : "0.00 0.00 0.00",
+                                "getTransferredTps", "2.00 0.00 0.00",
+                                "commitLogDiskRatio", "0.25",
+                                "waystation.heapRatio", "0.5",
+                                "waystation.latencyMs", "1.5",
+                                "waystation.node", node,
+                                "waystation.role", role,
+                                "waystation.term", "7",
+                                "waystation.appended", Long.toString(appended))));
     }
 
     @Test
@@ -38,17 +46,18 @@ final class MeasurementsTest {
         ReplicaFacts master =
                 new ReplicaFacts(
                         "n2:10911",
-                        Map.of(
-                                "waystation.node",
-                                "n2",
-                                "waystation.role",
-                                "master",
-                                "waystation.term",
-                                "8",
-                                "waystation.appended",
-                                "1001000",
-                                "waystation.holes",
-                                "1000000"));
+                        PreviousRelease.status(
+                                Map.of(
+                                        "waystation.node",
+                                        "n2",
+                                        "waystation.role",
+                                        "master",
+                                        "waystation.term",
+                                        "8",
+                                        "waystation.appended",
+                                        "1001000",
+                                        "waystation.holes",
+                                        "1000000")));
 
         Map<Series, Double> values =
                 measurements.sample(10_000, Map.of("g1", List.of(slave, master)));
@@ -64,7 +73,7 @@ final class MeasurementsTest {
         Map<String, List<ReplicaFacts>> healthy =
                 Map.of("g1", List.of(report("n1", "master", 900), slave));
         Map<String, List<ReplicaFacts>> failed =
-                Map.of("g1", List.of(new ReplicaFacts("n1:10911", Map.of()), slave));
+                Map.of("g1", List.of(new ReplicaFacts("n1:10911", BrokerStatus.NONE), slave));
 
         assertEquals(12.5, measurements.sample(0, healthy).get(sent));
         assertEquals(
@@ -82,29 +91,19 @@ final class MeasurementsTest {
                         new ZoneTraffic("t", "west", new Share(0, 4), Share.NONE)),
                 ZoneTraffic.of(
                         List.of(
-                                new ReplicaFacts(
-                                        "n1", Map.of("waystation.zone", "East", "t@east", "9 0")),
-                                new ReplicaFacts(
-                                        "n2",
-                                        Map.of(
-                                                "waystation.zone",
-                                                "north",
-                                                "waystation.alarm.LAG.t@billing",
-                                                "5 Consumers lag",
-                                                "client 10.0.0.1@42",
-                                                "10.0.0.1\tkey\t",
-                                                "t@east",
-                                                "1 3",
-                                                "t@west",
-                                                "4 0")),
-                                ReplicaFacts.NONE)));
+                                new ZoneCounts("East", List.of(new ZoneCount("t", "east", 9, 0))),
+                                new ZoneCounts(
+                                        "north",
+                                        List.of(
+                                                new ZoneCount("t", "east", 1, 3),
+                                                new ZoneCount("t", "west", 4, 0))))));
         assertEquals(99, new Share(999, 1_000).percent());
     }
 
     @Test
     void derivesSeriesFromReplicaReports() {
         Measurements measurements = new Measurements();
-        ReplicaFacts unreachable = new ReplicaFacts("n3:10911", Map.of());
+        ReplicaFacts unreachable = new ReplicaFacts("n3:10911", BrokerStatus.NONE);
         Map<Series, Double> first =
                 measurements.sample(
                         0,

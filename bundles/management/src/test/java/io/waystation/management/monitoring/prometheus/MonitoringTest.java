@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.waystation.internal.call.PreviousRelease;
 import io.waystation.management.core.connect.GroupReader;
 import io.waystation.management.core.connect.ReplicaFacts;
 import io.waystation.management.monitoring.alert.Alarm;
@@ -114,20 +115,21 @@ waystation_consumer_lag_messages{consumer_group="billing"} 5.0
     private static ReplicaFacts replica(String node, String role, String inSync, String count) {
         return new ReplicaFacts(
                 node,
-                Map.of(
-                        "waystation.node",
-                        node,
-                        "waystation.role",
-                        role,
-                        "waystation.inSync",
-                        inSync,
-                        "waystation.appended",
-                        count,
-                        "msgPutTotalTodayNow",
-                        count,
-                        "waystation.repeats",
-                        "49",
-                        "waystation.sendLatencyUs",
-                        "500000 1000 2 Infinity 1"));
+                PreviousRelease.status(
+                        Map.of(
+                                "waystation.node",
+                                node,
+                                "waystation.role",
+                                role,
+                                "waystation.inSync",
+                                inSync,
+                                "waystation.appended",
+                                count,
+                                "msgPutTotalTodayNow",
+                                count,
+                                "waystation.repeats",
+                                "49",
+                                "waystation.sendLatencyUs",
+                                "500000 1000 2 Infinity 1")));
     }
 }

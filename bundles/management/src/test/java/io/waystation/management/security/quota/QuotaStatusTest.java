@@ -2,25 +2,54 @@ package io.waystation.management.security.quota;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.waystation.internal.status.BrokerStatus;
+import io.waystation.internal.status.Latencies;
 import io.waystation.internal.status.RateLimitCounts;
+import io.waystation.internal.status.ReplicaStatistics;
 import io.waystation.management.core.connect.ReplicaFacts;
 import io.waystation.management.security.quota.QuotaStatus.State;
+import io.waystation.spi.Term;
 
 import org.junit.jupiter.api.Test;
 
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
 final class QuotaStatusTest {
     private static final Quota SHOP = new Quota(Quota.Kind.SEND, "shop", "*", 500, 0, 0);
-    private static final ReplicaFacts UNREACHABLE = new ReplicaFacts("h:10911", Map.of());
+    private static final ReplicaFacts UNREACHABLE = new ReplicaFacts("h:10911", BrokerStatus.NONE);
 
     private static ReplicaFacts master(RateLimitCounts counts) {
-        Map<String, String> runtime = new HashMap<>(Map.of("waystation.role", "master"));
-        counts.addTo(runtime, SHOP.key());
-        return new ReplicaFacts("h:10911", runtime);
+        ReplicaStatistics statistics =
+                new ReplicaStatistics(
+                        0,
+                        0,
+                        0,
+                        0,
+                        0,
+                        0,
+                        0,
+                        0,
+                        0,
+                        new Latencies(0, List.of()),
+                        Map.of(SHOP.key(), counts));
+        return new ReplicaFacts(
+                "h:10911",
+                new BrokerStatus(
+                        "n1",
+                        "",
+                        "",
+                        0,
+                        "master",
+                        Term.NONE,
+                        "n1",
+                        List.of(),
+                        0,
+                        0,
+                        0,
+                        statistics,
+                        List.of()));
     }
 
     private static State stateWith(ReplicaFacts... oneOfEachGroup) {
