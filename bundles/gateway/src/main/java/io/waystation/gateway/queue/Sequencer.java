@@ -1,6 +1,6 @@
 package io.waystation.gateway.queue;
 
-import io.waystation.gateway.queue.Calls.Presence;
+import io.waystation.gateway.queue.Departure.Presence;
 import io.waystation.wire.jms.JmsField;
 import io.waystation.wire.jms.JmsFields;
 import io.waystation.wire.jms.JmsOperation;
@@ -56,7 +56,7 @@ final class Sequencer {
     }
 
     CompletableFuture<Void> add(Send send) {
-        calls.begin();
+        calls.departure.begin();
         unconfirmed.add(send);
         parking.admit(send);
         append(send);
@@ -64,7 +64,7 @@ final class Sequencer {
     }
 
     <T> CompletableFuture<T> add(DeferredCall<T> call) {
-        calls.begin();
+        calls.departure.begin();
         call.line.countWaiting(call, 1);
         append(call);
         if (!call.hasStarted()) {
@@ -141,7 +141,7 @@ final class Sequencer {
             busy.put(call.line, call);
             call.result.whenComplete((_, _) -> resume(List.of(call)));
         }
-        calls.end();
+        calls.departure.end();
     }
 
     private void start(Send first) {
@@ -195,7 +195,8 @@ final class Sequencer {
             send.attemptLink = link;
         }
         JmsFields request = sends.getFirst().line.newRequest.get();
-        if (calls.hasReached(Presence.LEAVING) && sends.stream().allMatch(Send::mustWait)) {
+        if (calls.departure.hasReached(Presence.LEAVING)
+                && sends.stream().allMatch(Send::mustWait)) {
             request.with(JmsField.MAY_EXCEED, true)
                     .with(JmsField.UNLIMITED, calls.cannotKeepSends() ? true : null);
         }
@@ -211,7 +212,7 @@ final class Sequencer {
 
     private CompletableFuture<?> store(Send send) {
         uploading = send;
-        return calls.repeat(
+        return calls.blocked.repeat(
                 waitedMs -> {
                     send.line.requireRunning();
                     HomeLink link = send.link();
@@ -270,7 +271,7 @@ final class Sequencer {
             send.line.noteFailure();
             send.stored.completeExceptionally(thrown);
         }
-        calls.end();
+        calls.departure.end();
     }
 
     private void resume(List<? extends Step> answered) {

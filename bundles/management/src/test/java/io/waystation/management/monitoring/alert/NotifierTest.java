@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 
+import io.waystation.internal.call.PreviousRelease;
 import io.waystation.management.core.connect.ReplicaFacts;
 import io.waystation.management.core.outbound.Outbound;
 import io.waystation.management.core.rpc.NodeCalls;
@@ -16,6 +17,7 @@ import io.waystation.management.monitoring.notification.Origin;
 import io.waystation.management.monitoring.notification.OutboxCopies;
 import io.waystation.management.monitoring.notification.WebHookFormat;
 import io.waystation.spi.NodeId;
+import io.waystation.spi.alarm.AlarmSubject;
 import io.waystation.spi.alarm.ReplicaAlarm;
 import io.waystation.transport.TcpTransport;
 
@@ -466,8 +468,10 @@ final class NotifierTest {
         Node node = alone();
         Map<String, String> runtime = new HashMap<>(Map.of("waystation.node", "n2"));
         new ReplicaAlarm("PLUGIN_FAULT", "a.b", 7, "The link is\r\ndown").addTo(runtime);
-        node.board.collect(5, Map.of("g1", List.of(new ReplicaFacts("", runtime))));
-        node.board.collect(6, Map.of("g1", List.of(new ReplicaFacts("", runtime))));
+        node.board.collect(
+                5, Map.of("g1", List.of(new ReplicaFacts("", PreviousRelease.status(runtime)))));
+        node.board.collect(
+                6, Map.of("g1", List.of(new ReplicaFacts("", PreviousRelease.status(runtime)))));
         assertEquals(
                 List.of(
                         new Alarm(
@@ -478,7 +482,10 @@ final class NotifierTest {
                                 7,
                                 5,
                                 "PLUGIN_FAULT a.b",
-                                "The link is  down")),
+                                "The link is  down",
+                                List.of(
+                                        AlarmSubject.Kind.NODE.named("n2"),
+                                        AlarmSubject.Kind.BROKER_GROUP.named("g1")))),
                 node.board.list());
         node.check(Notifier.WARM_UP_CHECKS, Map.of());
         node.board.collect(7, Map.of());

@@ -4,10 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.waystation.internal.call.PreviousRelease;
 import io.waystation.management.core.connect.GroupReader;
 import io.waystation.management.core.connect.ReplicaFacts;
 import io.waystation.management.monitoring.alert.Alarm;
-import io.waystation.management.monitoring.alert.AlarmType;
 import io.waystation.management.monitoring.metrics.Measure;
 import io.waystation.management.monitoring.metrics.Series;
 
@@ -60,17 +60,7 @@ class MonitoringTest {
     @ValueSource(strings = {"DISK_STALLED", "THREAD_STALLED"})
     void isNotReadyWhileItsOwnNodeHasStalled(String alarm) {
         for (String node : List.of("n1", "n2")) {
-            alarms =
-                    List.of(
-                            new Alarm(
-                                    alarm,
-                                    AlarmType.Severity.ERROR,
-                                    "NODE",
-                                    node,
-                                    0,
-                                    NOW_MS,
-                                    "",
-                                    ""));
+            alarms = List.of(Alarm.from(new Alarm.Cause("NODE", node, alarm), 0, NOW_MS, ""));
             sample(NOW_MS, "g", "master", "n1,n2");
             assertEquals(
                     node.equals("n2"),
@@ -125,20 +115,21 @@ waystation_consumer_lag_messages{consumer_group="billing"} 5.0
     private static ReplicaFacts replica(String node, String role, String inSync, String count) {
         return new ReplicaFacts(
                 node,
-                Map.of(
-                        "waystation.node",
-                        node,
-                        "waystation.role",
-                        role,
-                        "waystation.inSync",
-                        inSync,
-                        "waystation.appended",
-                        count,
-                        "msgPutTotalTodayNow",
-                        count,
-                        "waystation.repeats",
-                        "49",
-                        "waystation.sendLatencyUs",
-                        "500000 1000 2 Infinity 1"));
+                PreviousRelease.status(
+                        Map.of(
+                                "waystation.node",
+                                node,
+                                "waystation.role",
+                                role,
+                                "waystation.inSync",
+                                inSync,
+                                "waystation.appended",
+                                count,
+                                "msgPutTotalTodayNow",
+                                count,
+                                "waystation.repeats",
+                                "49",
+                                "waystation.sendLatencyUs",
+                                "500000 1000 2 Infinity 1")));
     }
 }
