@@ -3,7 +3,6 @@ package io.waystation.gateway.queue;
 import io.netty.channel.EventLoop;
 import io.waystation.gateway.session.MasterAccess;
 import io.waystation.wire.RemotingCommand;
-import io.waystation.wire.ResponseCode;
 import io.waystation.wire.WireException;
 import io.waystation.wire.header.RouteRequestHeader;
 import io.waystation.wire.jms.JmsError;
@@ -12,20 +11,18 @@ import io.waystation.wire.jms.JmsFields;
 import io.waystation.wire.jms.JmsOperation;
 import io.waystation.wire.jms.JmsProtocol;
 import io.waystation.wire.jms.QueuedRequest;
-import io.waystation.wire.jms.RequestQueue;
+import io.waystation.wire.jms.ResumableLink;
 import io.waystation.wire.net.CallException;
 import io.waystation.wire.net.RemotingChannel;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The request channel to the home group's master. It follows a new master and repeats its
- * unanswered requests, so that each takes effect once; {@code io.waystation.wire.jms} describes the
- * protocol.
+ * The request channel to the home group's master. It drives a {@link ResumableLink} on the
+ * connection's event loop, so that each request takes effect once, and follows a new master.
  */
 @SuppressWarnings({"FutureReturnValueIgnored", "ReferenceEquality"})
 final class HomeLink {
@@ -39,9 +36,6 @@ final class HomeLink {
     private static final long LOGIN_MS = 3_000;
     private static final long OUTAGE_MS = 30_000;
 
-    /** Long, because heartbeats detect a dead master earlier. */
-    private static final long REQUEST_TIMEOUT_MS = 300_000;
-
     /** Completes with the response to the first {@code CONNECT}. */
     final CompletableFuture<JmsFields> opened = new CompletableFuture<>();
 
@@ -52,26 +46,18 @@ final class HomeLink {
     private final EventLoop loop;
     private final JmsFields connect;
     private final Events events;
-    private final RequestQueue<Call> requests = new RequestQueue<>(Call::new);
+    private final ResumableLink<RemotingChannel, QueuedRequest> state =
+            new ResumableLink<>(new Driver());
 
-    /**
-     * Identifies the current attempt to connect, whose socket is {@link #socket} once it is ready.
-     */
+    /** Identifies the current attempt to connect. */
     private long attempt;
 
     private @Nullable String master;
-    private @Nullable RemotingChannel opening;
-    private @Nullable RemotingChannel socket;
-    private @Nullable Runnable deferred;
-    private long epoch;
-    private long lastDeliveryId;
-    private long heardNs = System.nanoTime();
-    private long heartbeatNs = heardNs;
-    private String problem = "no master is known";
-    private boolean isRewinding;
 
-    /** Why the link takes no further request; null while it does. */
-    private @Nullable WireException refusal;
+    /** The socket of the current attempt, also before its {@code CONNECT} is answered. */
+    private @Nullable RemotingChannel socket;
+
+    private String problem = "no master is known";
 
     interface Events {
         /** Called for each new socket, on which no consumer has credit. */
@@ -82,33 +68,6 @@ final class HomeLink {
         default void onHeartbeat(HomeLink link, CompletableFuture<?> response) {}
 
         default void onLost(String reason) {}
-    }
-
-    private final class Call extends QueuedRequest {
-        final CompletableFuture<JmsFields> response = new CompletableFuture<>();
-        boolean hasFailed;
-
-        Call(JmsOperation operation, byte[] body, long sequence) {
-            super(operation, body, sequence);
-        }
-
-        @Override
-        public void complete(JmsFields fields) {
-            if (!isRewinding) {
-                response.complete(fields);
-            }
-        }
-
-        @Override
-        public void fail(WireException cause) {
-            hasFailed = true;
-            response.completeExceptionally(cause);
-        }
-
-        @Override
-        public boolean hasFailed() {
-            return hasFailed;
-        }
     }
 
     /** Starts to connect, with the fields that every {@code CONNECT} has. */
@@ -122,30 +81,15 @@ final class HomeLink {
 
     /** Queues a request. One that is bound to its socket never completes if that is lost. */
     CompletableFuture<JmsFields> call(JmsOperation operation, JmsFields fields) {
-        runDeferred();
-        if (refusal != null) {
-            return CompletableFuture.failedFuture(refusal);
-        }
-        Call call = requests.add(operation, fields);
-        transmit();
-        return call.response;
+        return state.submit(operation, fields).response();
     }
 
     /**
      * Runs an action before the next call, or else once the thread has handled what it has read.
      */
     void defer(Runnable action) {
-        runDeferred();
-        deferred = action;
-        loop.execute(this::runDeferred);
-    }
-
-    private void runDeferred() {
-        Runnable due = deferred;
-        deferred = null;
-        if (due != null) {
-            due.run();
-        }
+        state.defer(action);
+        loop.execute(state::submitDeferred);
     }
 
     /** Runs an action after a pause, unless the thread is ending. */
@@ -156,18 +100,18 @@ final class HomeLink {
     }
 
     boolean isConnected() {
-        return socket != null;
+        return state.isConnected();
     }
 
     /** Returns whether the link still takes requests. */
     boolean isUsable() {
-        return refusal == null;
+        return state.refusal() == null;
     }
 
     /** Ends the connection at the master, after the earlier requests. */
     CompletableFuture<Void> disconnect() {
         call(JmsOperation.DISCONNECT, new JmsFields()).whenComplete((_, _) -> end());
-        refusal = Objects.requireNonNullElse(refusal, reconnect());
+        state.refuse(reconnect());
         return ended;
     }
 
@@ -180,9 +124,8 @@ final class HomeLink {
     }
 
     private void end(WireException cause) {
-        refusal = cause;
+        state.end(cause);
         detach("the connection has ended");
-        requests.removeAll().forEach(call -> call.fail(cause));
         ended.complete(null);
     }
 
@@ -194,10 +137,9 @@ final class HomeLink {
         if (ended.isDone()) {
             return;
         }
-        long nowNs = System.nanoTime();
-        long silenceMs = TimeUnit.NANOSECONDS.toMillis(nowNs - heardNs);
+        long silenceMs = state.silenceMs();
         String current = access.masterOf(JmsProtocol.HOME_TOPIC);
-        if (silenceMs > (epoch == 0 ? LOGIN_MS : OUTAGE_MS)) {
+        if (silenceMs > (state.wasAccepted() ? OUTAGE_MS : LOGIN_MS)) {
             lose(
                     "the master of the JMS home group was not reached for "
                             + silenceMs
@@ -208,23 +150,22 @@ final class HomeLink {
         // A frozen or partitioned master does not close its connections.
         if (master != null && current != null && !current.equals(master)) {
             detach("another node is master");
-        } else if (socket != null && silenceMs > SILENCE_MS) {
+        } else if (isConnected() && silenceMs > SILENCE_MS) {
             detach("the master does not respond");
         }
         if (master == null && current != null) {
             open(current);
-        } else if (socket != null
-                && nowNs - heartbeatNs > TimeUnit.MILLISECONDS.toNanos(HEARTBEAT_MS)) {
-            heartbeatNs = nowNs;
-            events.onHeartbeat(this, call(JmsOperation.HEARTBEAT, new JmsFields()));
+        } else {
+            state.heartbeatIfDue(HEARTBEAT_MS)
+                    .ifPresent(heartbeat -> events.onHeartbeat(this, heartbeat.response()));
         }
-        after(socket == null ? RETRY_MS : TICK_MS, this::tick);
+        after(isConnected() ? TICK_MS : RETRY_MS, this::tick);
     }
 
     private void open(String address) {
         master = address;
         long own = ++attempt;
-        access.connect(address, this::onPush)
+        access.connect(address, state::onPush)
                 .whenComplete((channel, failure) -> {
                     if (own != attempt) {
                         if (channel != null) {
@@ -233,26 +174,21 @@ final class HomeLink {
                     } else if (failure != null) {
                         detach(String.valueOf(failure.getMessage()));
                     } else {
-                        opening = channel;
+                        socket = channel;
                         handshake(channel);
                     }
                 });
     }
 
     private void handshake(RemotingChannel channel) {
-        long confirmed = requests.confirmedSequence();
-        connect.with(JmsField.ATTEMPT, attempt)
-                .with(JmsField.EPOCH, epoch == 0 ? null : epoch)
-                .with(JmsField.LAST_DELIVERY, lastDeliveryId)
-                .with(JmsField.SEQUENCE, confirmed == 0 ? null : confirmed);
-        RemotingCommand request = JmsOperation.CONNECT.request(connect);
+        RemotingCommand request = JmsOperation.CONNECT.request(state.resume(connect));
         if (!access.zone().isEmpty()) {
             request.add(RouteRequestHeader.ZONE_NAME, access.zone());
         }
         channel.call(access.introduce(request), SILENCE_MS)
-                .thenApply(HomeLink::decode)
+                .thenApply(response -> JmsFields.decode(JmsError.takeBodyOf(response)))
                 .whenComplete((response, failure) -> {
-                    if (channel != opening) {
+                    if (channel != socket) {
                         return;
                     }
                     if (failure == null) {
@@ -268,7 +204,7 @@ final class HomeLink {
         JmsError error = errorOf(cause);
         if (error == JmsError.CONNECTION_UNKNOWN) {
             lose(message);
-        } else if (error == JmsError.RECONNECT || epoch != 0) {
+        } else if (error == JmsError.RECONNECT || state.wasAccepted()) {
             // A restarted master may not have loaded its users or its feature level yet.
             detach(message);
         } else {
@@ -278,89 +214,33 @@ final class HomeLink {
     }
 
     private void attach(RemotingChannel channel, JmsFields response) {
-        if (epoch != 0 && epoch != response.get(JmsField.EPOCH)) {
+        if (state.accept(response)) {
             lose("the master has discarded the state of the connection");
             return;
         }
-        epoch = response.get(JmsField.EPOCH);
-        socket = channel;
-        heardNs = System.nanoTime();
-        channel.onClose(() -> detachIfCurrent(channel, "the master has closed the socket"));
-        transmit();
+        state.attach(channel);
+        channel.onClose(() -> state.detach(channel, "the master has closed the socket"));
+        state.transmit();
         opened.complete(response);
         events.onConnected();
     }
 
-    private void transmit() {
-        while (socket != null && requests.canSend()) {
-            RemotingChannel channel = socket;
-            Call call = requests.takeNext();
-            channel.call(call.toFrame(), REQUEST_TIMEOUT_MS)
-                    .thenApply(HomeLink::decode)
-                    .whenComplete((response, failure) -> {
-                        if (channel == socket) {
-                            onResponse(call, response, failure == null ? null : failure.getCause());
-                        }
-                    });
-        }
-    }
-
-    private void onResponse(Call call, @Nullable JmsFields response, @Nullable Throwable failure) {
-        if (response == null && errorOf(failure) == JmsError.RECONNECT) {
-            detach(failure == null ? "" : String.valueOf(failure.getMessage()));
-            return;
-        }
-        if (failure instanceof WireException denial && call.isInDoubtAfter(denial)) {
-            lose("a repeated request was refused: " + denial.getMessage());
-            return;
-        }
-        heardNs = System.nanoTime();
-        call.hasFailed = response == null;
-        requests.answered(call);
-        if (failure instanceof WireException denial) {
-            call.fail(denial);
-        } else {
-            call.complete(Objects.requireNonNull(response));
-        }
-        transmit();
-    }
-
-    private void onPush(RemotingChannel channel, RemotingCommand request) {
-        if (channel != socket || request.code() != JmsOperation.DELIVER.code()) {
-            return;
-        }
-        heardNs = System.nanoTime();
-        for (JmsFields item :
-                JmsFields.decodeFrom(request.body().nioBuffer()).get(JmsField.ITEMS)) {
-            lastDeliveryId = item.get(JmsField.DELIVERY_ID, lastDeliveryId);
-            events.onPush(item);
-        }
-    }
-
-    private void detachIfCurrent(RemotingChannel channel, String reason) {
-        if (channel == socket) {
-            detach(reason);
-        }
-    }
-
+    /** Ends the current attempt, however far it has got. */
     private void detach(String reason) {
-        RemotingChannel channel = opening;
+        RemotingChannel channel = socket;
         problem = reason;
         attempt++;
         master = null;
-        opening = null;
         socket = null;
-        isRewinding = true;
-        requests.rewind();
-        isRewinding = false;
         if (channel != null) {
+            state.detach(channel, reason);
             channel.close();
         }
     }
 
     private void lose(String reason) {
         // The client's socket closes first, so that it hears of no refusal that may be wrong.
-        refusal = reconnect();
+        state.refuse(reconnect());
         events.onLost(reason);
         end();
     }
@@ -372,17 +252,40 @@ final class HomeLink {
                 : JmsError.RECONNECT;
     }
 
-    private static JmsFields decode(RemotingCommand response) {
-        try {
-            if (response.code() != ResponseCode.SUCCESS) {
-                throw new WireException(
-                        response.code(),
-                        Objects.requireNonNullElse(
-                                response.remark(), ResponseCode.describe(response.code())));
-            }
-            return JmsFields.decode(response.bodyBytes());
-        } finally {
-            response.release();
+    private final class Driver implements ResumableLink.Driver<RemotingChannel, QueuedRequest> {
+        @Override
+        public long nanoTime() {
+            return System.nanoTime();
+        }
+
+        @Override
+        public QueuedRequest newRequest(JmsOperation operation, byte[] body, long sequence) {
+            return new QueuedRequest(operation, body, sequence);
+        }
+
+        @Override
+        public void write(RemotingChannel channel, QueuedRequest call) {
+            channel.call(call.toFrame(), ResumableLink.REQUEST_TIMEOUT_MS)
+                    .whenComplete((response, failure) -> {
+                        if (state.onResponse(channel, call, response, failure)) {
+                            state.transmit();
+                        }
+                    });
+        }
+
+        @Override
+        public void onPush(JmsFields item) {
+            events.onPush(item);
+        }
+
+        @Override
+        public void onDetached(RemotingChannel channel, String reason) {
+            detach(reason);
+        }
+
+        @Override
+        public void onInDoubt(WireException refusal) {
+            lose("a repeated request was refused: " + refusal.getMessage());
         }
     }
 }

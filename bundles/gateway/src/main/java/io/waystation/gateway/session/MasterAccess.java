@@ -5,7 +5,7 @@ import io.waystation.internal.route.BrokerRoute;
 import io.waystation.internal.tls.NodeTls;
 import io.waystation.spi.GroupName;
 import io.waystation.wire.RemotingCommand;
-import io.waystation.wire.jms.RequestQueue;
+import io.waystation.wire.jms.ResumableLink;
 import io.waystation.wire.net.Addresses;
 import io.waystation.wire.net.IoThreads;
 import io.waystation.wire.net.RemotingChannel;
@@ -71,7 +71,7 @@ public final class MasterAccess {
                         .credentials(identity::credentials)
                         // A link that stopped reading because of its own requests would deadlock
                         // with its master.
-                        .writeHighBytes(4 * RequestQueue.IN_FLIGHT_BYTES_MAX)
+                        .writeHighBytes(4 * ResumableLink.IN_FLIGHT_BYTES_MAX)
                         .followDns(true);
         return new RemotingClient(IoThreads.of(caller.loop()), handler, options)
                 .connectDirectly(Addresses.parse(address), CONNECT_MS);

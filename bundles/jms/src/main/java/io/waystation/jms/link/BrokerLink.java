@@ -2,13 +2,10 @@ package io.waystation.jms.link;
 
 import io.waystation.jms.error.BrokerErrors;
 import io.waystation.wire.RemotingCommand;
-import io.waystation.wire.ResponseCode;
 import io.waystation.wire.WireException;
-import io.waystation.wire.jms.JmsError;
-import io.waystation.wire.jms.JmsField;
 import io.waystation.wire.jms.JmsFields;
 import io.waystation.wire.jms.JmsOperation;
-import io.waystation.wire.jms.RequestQueue;
+import io.waystation.wire.jms.ResumableLink;
 import io.waystation.wire.net.RemotingChannel;
 
 import org.jspecify.annotations.Nullable;
@@ -21,25 +18,20 @@ import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Condition;
+import java.util.function.Consumer;
+import java.util.function.Function;
 
 import javax.jms.JMSException;
 
 /**
  * The request channel from a JMS connection to the broker. Requests take effect in order and only
- * once, even across reconnects and master failovers. {@link LinkSupervisor} supplies the sockets;
- * {@code io.waystation.wire.jms} describes the protocol. Thread-safe.
+ * once, even across reconnects and master failovers. It guards a {@link ResumableLink} with the
+ * connection's mutex, and {@link LinkSupervisor} supplies the sockets. Thread-safe.
  *
  * <p>I/O threads never send requests, because their writes would overtake those that other threads
  * have queued.
  */
-@SuppressWarnings("ReferenceEquality") // identity is meant
 public final class BrokerLink {
-
-    /**
-     * The maximum time to wait for a response. It can be long, because heartbeats detect a dead
-     * broker earlier.
-     */
-    private static final long REQUEST_TIMEOUT_MS = 300_000;
 
     /**
      * Receives the link's events. Its methods are called with the connection's mutex held, and must
@@ -73,30 +65,17 @@ public final class BrokerLink {
     private final AtomicLong numbers = new AtomicLong();
     private final Mutex mutex = new Mutex();
     private final Condition changed = mutex.newCondition();
-    private final RequestQueue<Request> requests = new RequestQueue<>(Request::new);
+    private final ResumableLink<RemotingChannel, Request> state = new ResumableLink<>(new Driver());
     private final ResponseTimes responseTimes = new ResponseTimes();
     private final Map<Object, Resource> resources = new LinkedHashMap<>();
     private final Listener listener;
-    private volatile @Nullable RemotingChannel socket;
-    private volatile @Nullable WireException failure;
     private volatile String resourceManagerId = "";
     private volatile String lossReason = "";
-    private long lastDeliveryId;
     private volatile boolean hasResponded;
-    private long quietSinceNs;
     private boolean acceptsBatches;
-    private @Nullable Deferred deferred;
 
-    /** An action that submits a request once another has been answered. */
-    private static final class Deferred {
-        final Request awaited;
-        final Runnable submission;
-
-        Deferred(Request awaited, Runnable submission) {
-            this.awaited = awaited;
-            this.submission = submission;
-        }
-    }
+    /** The request whose response releases the one that is held back. */
+    private @Nullable Request awaited;
 
     /** Creates a link that is not connected yet. */
     public BrokerLink(Listener listener) {
@@ -134,12 +113,12 @@ public final class BrokerLink {
     }
 
     public boolean isConnected() {
-        return socket != null;
+        return state.isConnected();
     }
 
     /** Returns whether the link is closed or has failed permanently. */
     public boolean hasEnded() {
-        return failure != null;
+        return state.refusal() != null;
     }
 
     /**
@@ -147,7 +126,7 @@ public final class BrokerLink {
      * exception that states the cause.
      */
     public void checkUsable() throws JMSException {
-        WireException reason = failure;
+        WireException reason = state.refusal();
         if (reason != null) {
             throw BrokerErrors.toException(reason);
         }
@@ -179,11 +158,7 @@ public final class BrokerLink {
     /** Queues a request without blocking. */
     public Request submit(JmsOperation operation, JmsFields fields) {
         try (Mutex.Hold hold = mutex.hold()) {
-            submitDeferred();
-            Request request = requests.add(operation, fields);
-            failRequestsIfEnded();
-            transmit();
-            return request;
+            return state.submit(operation, fields);
         }
     }
 
@@ -202,21 +177,20 @@ public final class BrokerLink {
      * @param submission submits the request; runs once, with the mutex held
      */
     public void defer(Request awaited, Runnable submission) {
-        submitDeferred();
-        deferred = new Deferred(awaited, submission);
+        state.defer(submission);
+        this.awaited = awaited;
     }
 
     /** Submits the request that is held back, if there is one. The caller holds the mutex. */
     public void submitDeferred() {
-        Deferred due = deferred;
-        if (due != null) {
-            deferred = null;
-            due.submission.run();
-        }
+        state.submitDeferred();
     }
 
     private boolean isDeferredDue() {
-        return deferred != null && deferred.awaited.isDone();
+        if (!state.hasDeferred()) {
+            awaited = null;
+        }
+        return awaited != null && awaited.isDone();
     }
 
     /**
@@ -251,78 +225,32 @@ public final class BrokerLink {
         }
     }
 
-    @SuppressWarnings("FutureReturnValueIgnored")
     private void transmit() {
         if (isDeferredDue()) {
             submitDeferred();
         }
-        while (socket != null && requests.canSend()) {
-            RemotingChannel channel = socket;
-            if (!requests.isAwaitingResponse()) {
-                quietSinceNs = System.nanoTime();
-            }
-            Request request = requests.takeNext();
-            channel.call(request.toFrame(), REQUEST_TIMEOUT_MS)
-                    .whenComplete((response, error) -> {
-                        if (error == null) {
-                            onResponse(channel, request, response);
-                        } else {
-                            detach(channel, String.valueOf(error.getMessage()));
-                        }
-                    });
-        }
+        state.transmit();
     }
 
-    private void onResponse(RemotingChannel channel, Request request, RemotingCommand response) {
+    private void onResponse(
+            RemotingChannel channel,
+            Request request,
+            @Nullable RemotingCommand response,
+            @Nullable Throwable error) {
         try (Mutex.Hold hold = mutex.hold()) {
-            if (channel != socket) {
-                return;
-            }
-            if (response.code() != ResponseCode.SUCCESS
-                    && JmsError.of(response.code()) == JmsError.RECONNECT) {
-                detach(channel, String.valueOf(response.remark()));
-                return;
-            }
-            quietSinceNs = System.nanoTime();
-            hasResponded = true;
-            complete(request, response);
-            responseTimes.answered(request);
-            requests.answered(request);
-            if (requests.canSend() || isDeferredDue()) {
-                changed.signalAll();
-            }
-        } catch (OutOfMemoryError e) {
-            detach(channel, "Failed to read a response: " + e);
-        } finally {
-            response.release();
-        }
-    }
-
-    private static void complete(Request request, RemotingCommand response) {
-        try {
-            request.complete(JmsFields.decode(Connector.bodyOf(response)));
-        } catch (WireException e) {
-            if (request.isInDoubtAfter(e)) {
-                request.fail(
-                        JmsError.INTERNAL.exception(
-                                "The outcome is unknown; a retry was rejected: " + e.getMessage()));
-            } else {
-                request.fail(e);
+            if (state.onResponse(channel, request, response, error)) {
+                hasResponded = true;
+                responseTimes.answered(request);
+                if (state.canTransmit() || isDeferredDue()) {
+                    changed.signalAll();
+                }
             }
         }
     }
 
     void onBrokerRequest(RemotingChannel channel, RemotingCommand request) {
         try (Mutex.Hold hold = mutex.hold()) {
-            if (channel != socket || request.code() != JmsOperation.DELIVER.code()) {
-                return;
-            }
-            quietSinceNs = System.nanoTime();
-            for (JmsFields item :
-                    JmsFields.decodeFrom(request.body().nioBuffer()).get(JmsField.ITEMS)) {
-                listener.onDelivery(item);
-                lastDeliveryId = item.get(JmsField.DELIVERY_ID);
-            }
+            state.onPush(channel, request);
         } catch (RuntimeException | OutOfMemoryError e) {
             // Force a reconnect, so that the broker requeues the deliveries that did not reach a
             // consumer.
@@ -337,8 +265,7 @@ public final class BrokerLink {
                 channel.close();
                 return;
             }
-            requests.rewind();
-            socket = channel;
+            state.attach(channel);
             resourceManagerId = name;
             acceptsBatches = batches;
             hasResponded = false;
@@ -359,13 +286,7 @@ public final class BrokerLink {
     /** Stops using a socket. Any data that still arrives on it is ignored. */
     void detach(RemotingChannel channel, String reason) {
         try (Mutex.Hold hold = mutex.hold()) {
-            if (channel == socket) {
-                socket = null;
-                lossReason = reason;
-                requests.rewind();
-                changed.signalAll();
-                channel.close();
-            }
+            state.detach(channel, reason);
         }
     }
 
@@ -375,55 +296,22 @@ public final class BrokerLink {
             if (hasEnded()) {
                 return;
             }
-            failure = reason;
-            if (socket != null) {
-                detach(socket, "The connection has ended");
-            }
-            failRequestsIfEnded();
+            state.end(reason);
             submitDeferred();
             listener.onProblem(BrokerErrors.toException(reason));
         }
     }
 
-    /** Fails the requests that may have taken effect, because the broker cannot detect a repeat. */
-    void failTransmitted() {
+    /** Calls the state machine with the mutex held. */
+    <T> T apply(Function<ResumableLink<?, ?>, T> call) {
         try (Mutex.Hold hold = mutex.hold()) {
-            for (Request request : requests.removeTransmitted()) {
-                request.fail(
-                        JmsError.INTERNAL.exception(
-                                "The outcome is unknown; the broker has lost the connection's"
-                                        + " state"));
-            }
+            return call.apply(state);
         }
     }
 
-    /**
-     * Fails all requests of a disconnected link, and never sends them.
-     *
-     * @return whether the broker may now hold something that the client has given up, such as a
-     *     delivery or a consumer
-     */
-    boolean abandonRequests(WireException reason) {
+    void run(Consumer<ResumableLink<?, ?>> call) {
         try (Mutex.Hold hold = mutex.hold()) {
-            submitDeferred();
-            boolean hasDiverged = false;
-            for (Request request : requests.removeAll()) {
-                JmsOperation operation = request.operation();
-                // A commit notices by their count if it lacks sends, or has too many.
-                hasDiverged |=
-                        operation.isSequenced()
-                                && operation != JmsOperation.SEND
-                                && operation != JmsOperation.CREATE_DESTINATION;
-                request.fail(reason);
-            }
-            return hasDiverged;
-        }
-    }
-
-    private void failRequestsIfEnded() {
-        WireException reason = failure;
-        if (reason != null) {
-            requests.removeAll().forEach(request -> request.fail(reason));
+            call.accept(state);
         }
     }
 
@@ -444,18 +332,6 @@ public final class BrokerLink {
         }
     }
 
-    /**
-     * Returns how long the client has been waiting for a response without receiving any response or
-     * delivery. Returns 0 if no request is in flight.
-     */
-    long unresponsiveMs() {
-        try (Mutex.Hold hold = mutex.hold()) {
-            return requests.isAwaitingResponse()
-                    ? TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - quietSinceNs)
-                    : 0;
-        }
-    }
-
     List<Resource> resources() {
         try (Mutex.Hold hold = mutex.hold()) {
             return new ArrayList<>(resources.values());
@@ -471,26 +347,35 @@ public final class BrokerLink {
         return lossReason;
     }
 
-    /**
-     * Returns the fields of a {@code CONNECT} request that tell the broker where to resume: the id
-     * of the last received delivery and the highest confirmed sequence number.
-     */
-    JmsFields progress() {
-        try (Mutex.Hold hold = mutex.hold()) {
-            return new JmsFields()
-                    .with(JmsField.LAST_DELIVERY, lastDeliveryId)
-                    .with(
-                            JmsField.SEQUENCE,
-                            requests.confirmedSequence() == 0
-                                    ? null
-                                    : requests.confirmedSequence());
+    private final class Driver implements ResumableLink.Driver<RemotingChannel, Request> {
+        @Override
+        public long nanoTime() {
+            return System.nanoTime();
         }
-    }
 
-    void resetProgress() {
-        try (Mutex.Hold hold = mutex.hold()) {
-            lastDeliveryId = 0;
-            requests.forgetConfirmed();
+        @Override
+        public Request newRequest(JmsOperation operation, byte[] body, long sequence) {
+            return new Request(operation, body, sequence);
+        }
+
+        @Override
+        @SuppressWarnings("FutureReturnValueIgnored")
+        public void write(RemotingChannel channel, Request request) {
+            channel.call(request.toFrame(), ResumableLink.REQUEST_TIMEOUT_MS)
+                    .whenComplete(
+                            (response, error) -> onResponse(channel, request, response, error));
+        }
+
+        @Override
+        public void onPush(JmsFields item) {
+            listener.onDelivery(item);
+        }
+
+        @Override
+        public void onDetached(RemotingChannel channel, String reason) {
+            lossReason = reason;
+            changed.signalAll();
+            channel.close();
         }
     }
 }

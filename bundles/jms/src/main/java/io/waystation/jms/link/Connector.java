@@ -12,7 +12,7 @@ import io.waystation.wire.header.RouteRequestHeader;
 import io.waystation.wire.jms.JmsError;
 import io.waystation.wire.jms.JmsFields;
 import io.waystation.wire.jms.JmsProtocol;
-import io.waystation.wire.jms.RequestQueue;
+import io.waystation.wire.jms.ResumableLink;
 import io.waystation.wire.net.Addresses;
 import io.waystation.wire.net.CallException;
 import io.waystation.wire.net.RemotingChannel;
@@ -94,7 +94,7 @@ final class Connector implements AutoCloseable {
         // that a backlog of writes never suspends reading from the socket.
         RemotingOptions options =
                 new RemotingOptions()
-                        .writeHighBytes(4 * RequestQueue.IN_FLIGHT_BYTES_MAX)
+                        .writeHighBytes(4 * ResumableLink.IN_FLIGHT_BYTES_MAX)
                         .credentials(() -> credentials)
                         .tls(url.tls());
         client = new RemotingClient(SharedIoThreads.acquire(), handler, options);
@@ -140,7 +140,7 @@ final class Connector implements AutoCloseable {
                             .add("topic", JmsProtocol.HOME_TOPIC)
                             .add("acceptStandardJsonOnly", true)
                             .add(RouteRequestHeader.NODE_ADDRESSES, true);
-            return join(channel.call(request, LOOKUP_TIMEOUT_MS).thenApply(Connector::consume));
+            return join(channel.call(request, LOOKUP_TIMEOUT_MS).thenApply(JmsError::takeBodyOf));
         } finally {
             channel.close();
         }
@@ -216,7 +216,7 @@ final class Connector implements AutoCloseable {
     JmsFields call(RemotingChannel channel, RemotingCommand request, String master)
             throws InterruptedException {
         CompletableFuture<byte[]> body =
-                channel.call(request, RESPONSE_TIMEOUT_MS).thenApply(Connector::consume);
+                channel.call(request, RESPONSE_TIMEOUT_MS).thenApply(JmsError::takeBodyOf);
         return JmsFields.decode(await(body, master));
     }
 
@@ -251,28 +251,6 @@ final class Connector implements AutoCloseable {
         return cause instanceof WireException
                 ? (WireException) cause
                 : JmsError.RECONNECT.exception(String.valueOf(cause));
-    }
-
-    private static byte[] consume(RemotingCommand response) {
-        try {
-            return bodyOf(response);
-        } finally {
-            response.release();
-        }
-    }
-
-    /**
-     * Returns the body of a successful response. For an error response, throws the corresponding
-     * exception.
-     */
-    static byte[] bodyOf(RemotingCommand response) {
-        if (response.code() != ResponseCode.SUCCESS) {
-            String remark = response.remark();
-            throw new WireException(
-                    response.code(),
-                    remark == null ? ResponseCode.describe(response.code()) : remark);
-        }
-        return response.bodyBytes();
     }
 
     @Override

@@ -12,6 +12,7 @@ import io.waystation.wire.jms.JmsError;
 import io.waystation.wire.jms.JmsField;
 import io.waystation.wire.jms.JmsFields;
 import io.waystation.wire.jms.JmsOperation;
+import io.waystation.wire.jms.ResumableLink;
 import io.waystation.wire.net.RemotingChannel;
 
 import org.jspecify.annotations.Nullable;
@@ -54,15 +55,6 @@ public final class LinkSupervisor {
      * reachable.
      */
     private boolean isMasterKnown;
-
-    private long attempt;
-    private @Nullable Long epoch;
-    private boolean hasExpired;
-
-    /**
-     * Whether the broker has no record of the connection, as after a restore or a day's absence.
-     */
-    private boolean isForgotten;
 
     private long warnedNs = System.nanoTime();
     private long outageStartNs;
@@ -202,16 +194,15 @@ public final class LinkSupervisor {
 
     /** Sends heartbeats and checks that the master responds, until the socket is lost. */
     private void monitor(RemotingChannel socket) throws InterruptedException {
-        long heartbeatNs = System.nanoTime();
         while (link.transmitFor(Connector.ROUTE_CHECK_MS)) {
-            if (link.unresponsiveMs() > SUSPICION_MS && connector.isReplaced(master)) {
+            if (link.apply(ResumableLink::unresponsiveMs) > SUSPICION_MS
+                    && connector.isReplaced(master)) {
                 isMasterKnown = false;
                 link.detach(socket, "Another broker is master");
-            } else if (link.unresponsiveMs() > Connector.RESPONSE_TIMEOUT_MS) {
+            } else if (link.apply(ResumableLink::unresponsiveMs) > Connector.RESPONSE_TIMEOUT_MS) {
                 link.detach(socket, "The broker does not respond");
-            } else if (elapsedMs(heartbeatNs) >= HEARTBEAT_INTERVAL_MS) {
-                heartbeatNs = System.nanoTime();
-                link.submit(JmsOperation.HEARTBEAT, new JmsFields());
+            } else {
+                link.run(state -> state.heartbeatIfDue(HEARTBEAT_INTERVAL_MS));
             }
         }
     }
@@ -230,8 +221,7 @@ public final class LinkSupervisor {
                 JmsError error = JmsError.of(e.responseCode());
                 if (error == JmsError.CONNECTION_UNKNOWN
                         && outageLimitMs == ConnectionUrl.UNLIMITED) {
-                    isForgotten = true;
-                    link.failTransmitted();
+                    link.run(ResumableLink::forget);
                 } else if (!isRetriable(error)) {
                     throw e;
                 } else if (error == JmsError.SECURITY) {
@@ -260,9 +250,8 @@ public final class LinkSupervisor {
             case INTERNAL:
             case FULL:
                 // Retry these errors only on a reconnect, because a restarted node may not have
-                // loaded its users or feature level yet. The connection epoch is null until the
-                // first successful connect.
-                return epoch != null;
+                // loaded its users or feature level yet.
+                return link.apply(ResumableLink::wasAccepted);
             default:
                 return false;
         }
@@ -271,10 +260,8 @@ public final class LinkSupervisor {
     private RemotingChannel handshake(RemotingChannel socket) throws InterruptedException {
         try {
             JmsFields request =
-                    link.progress()
+                    link.apply(state -> state.resume(new JmsFields()))
                             .with(JmsField.CONNECTION, link.id())
-                            .with(JmsField.ATTEMPT, ++attempt)
-                            .with(JmsField.EPOCH, isForgotten ? null : epoch)
                             .with(JmsField.VENDOR_SYNTAX, needsVendorSyntax ? true : null);
             RemotingCommand connect =
                     JmsOperation.CONNECT
@@ -294,12 +281,8 @@ public final class LinkSupervisor {
                                 + " is too old for the option vendorSyntax. Upgrade all nodes, then"
                                 + " run 'waystation cluster finalize-upgrade'.");
             }
-            hasExpired |=
-                    isForgotten || (epoch != null && !epoch.equals(response.get(JmsField.EPOCH)));
-            isForgotten = false;
-            epoch = response.get(JmsField.EPOCH);
+            boolean hasExpired = link.apply(state -> state.accept(response));
             if (hasExpired) {
-                link.resetProgress();
                 restoreResources(socket);
             }
             link.attach(
@@ -307,7 +290,6 @@ public final class LinkSupervisor {
                     user + '@' + response.get(JmsField.NAME),
                     hasExpired,
                     response.is(JmsField.BATCH));
-            hasExpired = false;
             return socket;
         } catch (WireException e) {
             socket.close();
@@ -365,11 +347,7 @@ public final class LinkSupervisor {
                         + " after "
                         + outageMs
                         + " ms";
-        if (link.abandonRequests(failure(message, cause)) && epoch != null) {
-            // A broker that is shown a later epoch releases all that the connection holds.
-            epoch++;
-            hasExpired = true;
-        }
+        link.run(state -> state.abandonRequests(failure(message, cause)));
     }
 
     /** Calls end only one attempt of an outage, so that they cannot prevent a slow reconnect. */

@@ -13,7 +13,6 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
 import javax.jms.JMSException;
@@ -22,7 +21,6 @@ import javax.jms.JMSException;
 public final class Request extends QueuedRequest {
 
     private volatile @Nullable JmsError error;
-    private final CompletableFuture<JmsFields> response = new CompletableFuture<>();
 
     /**
      * The actions to run on completion. They are not chained to the future, because a thread that
@@ -35,16 +33,21 @@ public final class Request extends QueuedRequest {
     }
 
     @Override
-    public void complete(JmsFields fields) {
-        response.complete(fields);
+    protected void complete(JmsFields fields) {
+        super.complete(fields);
         runActions();
     }
 
     @Override
-    public void fail(WireException cause) {
+    protected void fail(WireException cause) {
         error = JmsError.of(cause.responseCode());
-        response.completeExceptionally(cause);
+        super.fail(cause);
         runActions();
+    }
+
+    @Override
+    protected void drop() {
+        complete(new JmsFields());
     }
 
     private void runActions() {
@@ -59,12 +62,11 @@ public final class Request extends QueuedRequest {
     }
 
     public boolean isDone() {
-        return response.isDone();
+        return response().isDone();
     }
 
-    @Override
     public boolean hasFailed() {
-        return response.isCompletedExceptionally();
+        return response().isCompletedExceptionally();
     }
 
     /**
@@ -86,7 +88,7 @@ public final class Request extends QueuedRequest {
      */
     public JmsFields await() throws JMSException {
         try {
-            return response.join();
+            return response().join();
         } catch (CompletionException e) {
             throw BrokerErrors.toException((WireException) requireNonNull(e.getCause()));
         }

@@ -1,6 +1,7 @@
 package io.waystation.wire.jms;
 
 import io.waystation.wire.CodedMessage;
+import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.ResponseCode;
 import io.waystation.wire.WireException;
 
@@ -83,6 +84,30 @@ public enum JmsError {
             }
         }
         return code == ResponseCode.SYSTEM_BUSY ? RECONNECT : INTERNAL;
+    }
+
+    /**
+     * Returns the body of a successful response, and does not release that.
+     *
+     * @throws WireException with the code of any other response
+     */
+    public static byte[] bodyOf(RemotingCommand response) {
+        if (response.code() != ResponseCode.SUCCESS) {
+            String remark = response.remark();
+            throw new WireException(
+                    response.code(),
+                    remark == null ? ResponseCode.describe(response.code()) : remark);
+        }
+        return response.bodyBytes();
+    }
+
+    /** Like {@link #bodyOf}, but releases the response. */
+    public static byte[] takeBodyOf(RemotingCommand response) {
+        try {
+            return bodyOf(response);
+        } finally {
+            response.release();
+        }
     }
 
     /** Returns the remoting response code. */

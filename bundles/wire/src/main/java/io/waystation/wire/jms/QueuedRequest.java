@@ -4,8 +4,11 @@ import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.Serialization;
 import io.waystation.wire.WireException;
 
-/** A request in a {@link RequestQueue}. Guarded like its queue. */
-public abstract class QueuedRequest {
+import java.util.concurrent.CompletableFuture;
+
+/** A request of a {@link ResumableLink}. Guarded like its link. */
+public class QueuedRequest {
+    private final CompletableFuture<JmsFields> response = new CompletableFuture<>();
     final JmsOperation operation;
     final byte[] body;
     final long sequence;
@@ -17,20 +20,27 @@ public abstract class QueuedRequest {
      *
      * @param sequence the request's own number or, if its operation is not sequenced, the latest
      */
-    protected QueuedRequest(JmsOperation operation, byte[] body, long sequence) {
+    public QueuedRequest(JmsOperation operation, byte[] body, long sequence) {
         this.operation = operation;
         this.body = body;
         this.sequence = sequence;
     }
 
-    /** Receives the response. */
-    public abstract void complete(JmsFields response);
+    /** Completes with the response or the error. Only the link may complete it. */
+    public final CompletableFuture<JmsFields> response() {
+        return response;
+    }
 
-    /** Receives the error. */
-    public abstract void fail(WireException cause);
+    protected void complete(JmsFields fields) {
+        response.complete(fields);
+    }
 
-    /** Returns whether {@link #fail} has been called. */
-    public abstract boolean hasFailed();
+    protected void fail(WireException cause) {
+        response.completeExceptionally(cause);
+    }
+
+    /** Called instead of an outcome if the request is bound to a socket that has been lost. */
+    protected void drop() {}
 
     public final JmsOperation operation() {
         return operation;
@@ -40,7 +50,7 @@ public abstract class QueuedRequest {
         return sequence;
     }
 
-    /** Returns the {@link System#nanoTime} at which the request was last sent. */
+    /** Returns the driver's time at which the request was last sent. */
     public final long transmittedNs() {
         return transmittedNs;
     }
@@ -48,15 +58,6 @@ public abstract class QueuedRequest {
     /** Creates the unsigned frame for one transmission. */
     public final RemotingCommand toFrame() {
         return RemotingCommand.request(operation.code(), Serialization.BINARY).withBody(body);
-    }
-
-    /**
-     * Returns whether an error leaves open if the request took effect. The broker checks
-     * permissions before it deduplicates a retry, so an earlier attempt may have succeeded although
-     * this one was denied.
-     */
-    public final boolean isInDoubtAfter(WireException error) {
-        return transmissions > 1 && error.responseCode() == JmsError.SECURITY.code();
     }
 
     /** Returns whether the request must not be sent again on another socket. */

@@ -6,6 +6,7 @@ import java.util.Deque;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * The ordered queue of a connection's unanswered requests. It also limits how many requests are in
@@ -13,68 +14,22 @@ import java.util.Set;
  *
  * @param <R> the type of the requests
  */
-public final class RequestQueue<R extends QueuedRequest> {
-
-    /** No further request is sent while this many bytes are unanswered. */
-    public static final int IN_FLIGHT_BYTES_MAX = 8 << 20;
-
+final class RequestQueue<R extends QueuedRequest> {
     private final Deque<R> unsent = new ArrayDeque<>();
     private final Set<R> inFlight = new LinkedHashSet<>();
-    private final Factory<R> factory;
     private long inFlightBytes;
-    private long sequence;
 
-    private long confirmedSequence;
-
-    /**
-     * Creates a request.
-     *
-     * @param <R> the type of the requests
-     */
-    public interface Factory<R> {
-        /** Takes the arguments of {@link QueuedRequest}'s constructor. */
-        R create(JmsOperation operation, byte[] body, long sequence);
-    }
-
-    /** Creates an empty queue. */
-    public RequestQueue(Factory<R> factory) {
-        this.factory = factory;
-    }
-
-    /** Returns the highest sequence number that has succeeded in this epoch, or 0. */
-    public long confirmedSequence() {
-        return confirmedSequence;
-    }
-
-    /** Notes that the connection has a new epoch. */
-    public void forgetConfirmed() {
-        confirmedSequence = 0;
-    }
-
-    /** Numbers and queues a request. One that is too large fails at once. */
-    public R add(JmsOperation operation, JmsFields fields) {
-        if (operation.isSequenced()) {
-            fields.with(JmsField.SEQUENCE, ++sequence);
-        }
-        R request = factory.create(operation, fields.encode(), sequence);
-        fields.with(JmsField.SEQUENCE, null);
-        if (request.body.length > JmsProtocol.REQUEST_BYTES_MAX) {
-            request.fail(
-                    JmsError.LIMIT_EXCEEDED.exception(
-                            operation + " exceeds " + JmsProtocol.REQUEST_BYTES_MAX + " bytes"));
-        } else {
-            unsent.add(request);
-        }
-        return request;
+    void add(R request) {
+        unsent.add(request);
     }
 
     /** Returns whether a request is queued, and the window has room for it. */
-    public boolean canSend() {
+    boolean canSend() {
         if (unsent.isEmpty() || inFlight.isEmpty()) {
             return !unsent.isEmpty();
         }
         return unsent.element().sequence - oldestSequence() < JmsProtocol.SEQUENCE_WINDOW
-                && inFlightBytes < IN_FLIGHT_BYTES_MAX;
+                && inFlightBytes < ResumableLink.IN_FLIGHT_BYTES_MAX;
     }
 
     /**
@@ -90,36 +45,32 @@ public final class RequestQueue<R extends QueuedRequest> {
     }
 
     /** Returns the next request to send, which is then in flight. */
-    public R takeNext() {
+    R takeNext(long nowNs) {
         R request = unsent.remove();
         request.transmissions++;
-        request.transmittedNs = System.nanoTime();
+        request.transmittedNs = nowNs;
         inFlight.add(request);
         inFlightBytes += request.body.length;
         return request;
     }
 
-    /** Removes a request that has been completed or has failed. */
-    public void answered(R request) {
-
-        if (request.operation.isSequenced() && !request.hasFailed()) {
-            confirmedSequence = Math.max(confirmedSequence, request.sequence);
-        }
+    /** Removes a request that has been answered. */
+    void remove(R request) {
         if (inFlight.remove(request)) {
             inFlightBytes -= request.body.length;
         }
     }
 
     /** Returns whether a request is in flight. */
-    public boolean isAwaitingResponse() {
+    boolean isAwaitingResponse() {
         return !inFlight.isEmpty();
     }
 
-    /** Prepares to send all unanswered requests again on another socket. */
-    public void rewind() {
+    /** Prepares to send all unanswered requests again on another socket, except some. */
+    void rewind(Predicate<R> isDropped) {
         for (R request : removeAll()) {
-            if (request.isBoundToSocket()) {
-                request.complete(new JmsFields());
+            if (isDropped.test(request)) {
+                request.drop();
             } else {
                 unsent.add(request);
             }
@@ -127,7 +78,7 @@ public final class RequestQueue<R extends QueuedRequest> {
     }
 
     /** Removes the requests that were sent before the last {@link #rewind}. */
-    public List<R> removeTransmitted() {
+    List<R> removeTransmitted() {
         List<R> sent = new ArrayList<>();
         while (!unsent.isEmpty() && unsent.element().transmissions > 0) {
             sent.add(unsent.remove());
@@ -136,7 +87,7 @@ public final class RequestQueue<R extends QueuedRequest> {
     }
 
     /** Removes all requests, and returns them in order. */
-    public List<R> removeAll() {
+    List<R> removeAll() {
         List<R> all = new ArrayList<>(inFlight);
         all.addAll(unsent);
         inFlight.clear();

@@ -2,7 +2,7 @@
  * The protocol between the JMS client and the broker. It uses remoting frames: the request code is
  * a {@link JmsOperation}, the response code is 0 or a {@link JmsError} explained by the remark, and
  * every body is a {@link JmsFields}. Receivers skip unknown fields. {@link JmsProtocol} has the
- * limits.
+ * limits, and {@link ResumableLink} implements the client's side.
  *
  * <h2>Finding the broker</h2>
  *

@@ -1,7 +1,6 @@
 package io.waystation.bridge.home;
 
 import io.waystation.wire.RemotingCommand;
-import io.waystation.wire.ResponseCode;
 import io.waystation.wire.WireException;
 import io.waystation.wire.jms.JmsCommand;
 import io.waystation.wire.jms.JmsError;
@@ -211,18 +210,8 @@ public final class HomeLink implements AutoCloseable {
 
     private CompletableFuture<JmsFields> submit(
             JmsOperation operation, JmsFields fields, long timeoutMs) {
-        return channel.call(operation.request(fields), timeoutMs).thenApply(HomeLink::result);
-    }
-
-    private static JmsFields result(RemotingCommand response) {
-        try {
-            if (response.code() != ResponseCode.SUCCESS) {
-                throw new WireException(response.code(), String.valueOf(response.remark()));
-            }
-            return JmsFields.decode(response.bodyBytes());
-        } finally {
-            response.release();
-        }
+        return channel.call(operation.request(fields), timeoutMs)
+                .thenApply(response -> JmsFields.decode(JmsError.takeBodyOf(response)));
     }
 
     private static <T> T join(CompletableFuture<T> result) {
