@@ -122,36 +122,6 @@ public final class Admin {
     }
 
     /**
-     * Sends a retention command to a master and returns its retention status. Waystation only.
-     *
-     * @param action {@code status} to change nothing, {@code release} to free disk space by
-     *     deleting the oldest messages, {@code confirm} to accept limits that were lowered without
-     *     a request, or {@code resume} to end a pause of age-based retention
-     * @param position for {@code release}, the log position up to which messages may be deleted;
-     *     pass the {@code releasePosition} value that an earlier call returned
-     */
-    public Map<String, String> controlRetention(String address, String action, long position) {
-        RemotingCommand request = request(WaystationRequestCode.CONTROL_RETENTION);
-        return runtime(address, request.add("action", action).add("position", position));
-    }
-
-    /**
-     * Sends a retention command for topics to a master, and returns the fields of its response.
-     * Waystation only. Applications should use the HTTP API, which changes all broker groups
-     * together.
-     *
-     * @param action {@code policies}, {@code previewPolicy}, {@code setPolicy}, their plural forms,
-     *     {@code previewPurge}, {@code purge}, {@code listScheduled}, {@code discardScheduled} or
-     *     {@code removals}
-     */
-    public Map<String, String> controlRetention(
-            String address, String action, Map<String, String> fields) {
-        RemotingCommand request = request(WaystationRequestCode.CONTROL_RETENTION);
-        fields.forEach(request::add);
-        return runtime(address, request.add("action", action));
-    }
-
-    /**
      * Sends one of the calls with which Waystation's management asks a replica. Their names and
      * encodings are internal; applications use the HTTP API.
      *
@@ -193,12 +163,6 @@ public final class Admin {
 
     private Map<String, String> runtime(String address, RemotingCommand request) {
         return invoke(address, request, response -> TextTable.decode(response.bodyBytes()));
-    }
-
-    /** Returns a replica's {@link WaystationRequestCode#STORAGE_USAGE}. Waystation only. */
-    public Map<String, String> storageUsage(String address, String namePart, int limit) {
-        RemotingCommand request = request(WaystationRequestCode.STORAGE_USAGE);
-        return runtime(address, request.add("name", namePart).add("limit", limit));
     }
 
     /**

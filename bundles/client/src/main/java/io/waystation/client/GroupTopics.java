@@ -1,6 +1,5 @@
 package io.waystation.client;
 
-import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.RequestCode;
 import io.waystation.wire.ResponseCode;
 import io.waystation.wire.WaystationRequestCode;
@@ -17,8 +16,6 @@ import io.waystation.wire.message.Names;
 import java.util.Collections;
 import java.util.Map;
 import java.util.Optional;
-import java.util.SortedMap;
-import java.util.TreeMap;
 
 /**
  * Administers the topics and consumer groups of one broker group. All requests go to the broker
@@ -129,26 +126,6 @@ public final class GroupTopics {
     }
 
     /**
-     * Lists what can be undeleted, as {@link WaystationRequestCode#LIST_DELETED} describes.
-     * Waystation only.
-     */
-    public Map<String, String> deleted() {
-        return admin.invoke(
-                master,
-                Admin.request(WaystationRequestCode.LIST_DELETED),
-                response -> TextTable.decode(response.bodyBytes()));
-    }
-
-    /**
-     * Starts to undo a deletion, which {@link #deleted} lists until that is done. Idempotent.
-     * Waystation only.
-     */
-    public void undelete(long position) {
-        admin.update(
-                master, Admin.request(WaystationRequestCode.UNDELETE).add("position", position));
-    }
-
-    /**
      * Returns the settings of a consumer group, or empty if it does not exist on this broker group.
      */
     public Optional<SubscriptionGroupConfig> consumerGroup(String consumerGroup) {
@@ -202,107 +179,6 @@ public final class GroupTopics {
         return total;
     }
 
-    /**
-     * Counts the dead letters on this broker group. Waystation only.
-     *
-     * @param reader the consumer group whose offsets mark dead letters as processed
-     * @return for each consumer group with a dead-letter topic, the total and the number of
-     *     unprocessed messages, separated by a space
-     */
-    public Map<String, String> countDeadLetters(String reader) {
-        return table(
-                Admin.request(WaystationRequestCode.COUNT_DEAD_LETTERS)
-                        .add("consumerGroup", reader));
-    }
-
-    /**
-     * Redelivers the first dead letters of an offset range to their consumer group only. The dead
-     * letters are kept. Waystation only.
-     *
-     * @param to the end of the range, exclusive
-     * @param isPreview whether to compute the result without delivering anything
-     * @return the offset at which to continue, under the key {@code next}; and numbers of messages,
-     *     under keys that consist of the outcome, a space and the original topic
-     */
-    public Map<String, String> redeliver(
-            String consumerGroup, int queueId, long from, long to, boolean isPreview) {
-        return table(
-                rangeRequest(
-                                WaystationRequestCode.REDELIVER_DEAD_LETTERS,
-                                consumerGroup,
-                                queueId,
-                                from,
-                                to)
-                        .add("preview", isPreview));
-    }
-
-    /**
-     * Like {@link #redeliver}, but marks each dead letter atomically with its delivery. Fails with
-     * the response code {@code NO_MESSAGE} if one is already marked.
-     *
-     * @param reader as in {@link #countDeadLetters}
-     */
-    public Map<String, String> redeliverOnce(
-            String reader, String consumerGroup, int queueId, long from, long to) {
-        return table(
-                rangeRequest(
-                                WaystationRequestCode.REDELIVER_DEAD_LETTERS,
-                                consumerGroup,
-                                queueId,
-                                from,
-                                to)
-                        .add("reader", reader));
-    }
-
-    /**
-     * Marks a range of dead letters as processed. Idempotent. Waystation only.
-     *
-     * @return whether the whole range now counts as processed
-     */
-    public boolean markDeadLetters(
-            String reader, String consumerGroup, int queueId, long from, long to) {
-        return admin.invoke(
-                master,
-                rangeRequest(
-                                WaystationRequestCode.MARK_DEAD_LETTERS,
-                                consumerGroup,
-                                queueId,
-                                from,
-                                to)
-                        .add("reader", reader),
-                response -> response.requiredBoolean("marked"));
-    }
-
-    /**
-     * Returns the exclusive end of each range of unmarked dead letters, by its first offset.
-     * Waystation only.
-     */
-    public SortedMap<Long, Long> pendingDeadLetters(
-            String reader, String consumerGroup, int queueId) {
-        SortedMap<Long, Long> ranges = new TreeMap<>();
-        table(
-                        queueRequest(
-                                        WaystationRequestCode.LIST_PENDING_DEAD_LETTERS,
-                                        consumerGroup,
-                                        queueId)
-                                .add("reader", reader))
-                .forEach((from, to) -> ranges.put(Long.valueOf(from), Long.valueOf(to)));
-        return ranges;
-    }
-
-    private static RemotingCommand queueRequest(int code, String consumerGroup, int queueId) {
-        return Admin.request(code).add("consumerGroup", consumerGroup).add("queueId", queueId);
-    }
-
-    private static RemotingCommand rangeRequest(
-            int code, String consumerGroup, int queueId, long from, long to) {
-        return queueRequest(code, consumerGroup, queueId).add("offset", from).add("endOffset", to);
-    }
-
-    private Map<String, String> table(RemotingCommand request) {
-        return admin.invoke(master, request, response -> TextTable.decode(response.bodyBytes()));
-    }
-
     private Map<MessageQueue, TopicOffset> queues(String topic) {
         return Admin.orIfAbsent(
                 () ->
@@ -313,17 +189,19 @@ public final class GroupTopics {
                 Collections.emptyMap());
     }
 
-    /** Returns the figures of a topic by name, or none if the broker does not have them. */
-    public Map<String, String> summary(String topic) {
+    /** Returns the number of a topic's messages that a linked JMS destination has yet to copy. */
+    long unimported(String topic) {
         try {
-            return admin.controlRetention(
-                    master, "summary", Collections.singletonMap("topic", topic));
+            return admin.invoke(
+                    master,
+                    Admin.request(WaystationRequestCode.COUNT_UNIMPORTED).add("topic", topic),
+                    response -> response.requiredLong("messages"));
         } catch (WaystationException e) {
-            if (e.responseCode() != ResponseCode.INVALID_PARAMETER
-                    && e.responseCode() != ResponseCode.REQUEST_CODE_NOT_SUPPORTED) {
+            // RocketMQ's brokers, and those of Waystation before 2.0, do not count them.
+            if (e.responseCode() != ResponseCode.REQUEST_CODE_NOT_SUPPORTED) {
                 throw e;
             }
-            return Collections.emptyMap();
+            return 0;
         }
     }
 

@@ -90,7 +90,7 @@ public final class UnreadMessages {
         UnreadMessages queued = inQueues(admin, topic, queue -> names.contains(queue.brokerName()));
         long unimported = 0;
         for (GroupTopics host : hosts) {
-            unimported += Long.parseLong(host.summary(topic).getOrDefault("unimported", "0"));
+            unimported += host.unimported(topic);
         }
         // A JMS link is one more reader of the same messages.
         unread = unread.plus(queued).plus(of(topic, Math.max(0, unimported - queued.messages)));

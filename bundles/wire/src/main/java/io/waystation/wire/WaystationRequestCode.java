@@ -3,39 +3,6 @@ package io.waystation.wire;
 /** Administrative request codes that RocketMQ does not have. Each must fit a signed int16. */
 public final class WaystationRequestCode {
     /**
-     * The request that shows the retention status, frees disk space, or resumes time-based
-     * retention.
-     */
-    public static final int CONTROL_RETENTION = 21600;
-
-    /** The request that copies dead letters to a retry topic of their consumer group. */
-    public static final int REDELIVER_DEAD_LETTERS = 21610;
-
-    /** The request that counts the dead letters of every consumer group. */
-    public static final int COUNT_DEAD_LETTERS = 21611;
-
-    /** The request that lists the pending offsets of a dead-letter queue. */
-    public static final int LIST_PENDING_DEAD_LETTERS = 21612;
-
-    /** The request that marks dead letters as processed. */
-    public static final int MARK_DEAD_LETTERS = 21613;
-
-    /**
-     * The request that lists the topics and consumer groups that can be undeleted. The response is
-     * a text table. Its key {@code windowMs} says how long a deletion made now could be undone.
-     * Every other key is a deletion's log position, with these values separated by spaces: {@code
-     * TOPIC} or {@code GROUP}, name, time of the deletion, time of its expiry, number of messages,
-     * whether the name is in use, whether it is being undeleted, and the error that delays this.
-     */
-    public static final int LIST_DELETED = 21620;
-
-    /**
-     * The request that starts to undo the deletion at the log position in the field {@code
-     * position}.
-     */
-    public static final int UNDELETE = 21621;
-
-    /**
      * The request with which another node tests a replica. A master responds after a test write and
      * read, or with {@code SERVICE_NOT_AVAILABLE}. A success has the boolean field {@code master}.
      */
@@ -54,10 +21,10 @@ public final class WaystationRequestCode {
     public static final int GET_BACKLOG = 21647;
 
     /**
-     * The request for a text table with a replica's disk space, and with the sizes of at most
-     * {@code limit} topics and JMS destinations whose names contain the field {@code name}.
+     * The request for the number of {@code messages} of a {@code topic} that a linked JMS
+     * destination has yet to copy.
      */
-    public static final int STORAGE_USAGE = 21650;
+    public static final int COUNT_UNIMPORTED = 21648;
 
     /**
      * The request that carries one of management's calls, whose name is in {@link #CALL_FIELD}. The

@@ -46,15 +46,11 @@ public final class AuditFilter implements RequestHandler {
                     "perm",
                     "order",
                     "attributes",
-                    "policy",
                     "srcGroup",
                     "queueId",
                     "timestamp",
                     "offset",
-                    "endOffset",
-                    "commitOffset",
-                    "action",
-                    "position");
+                    "commitOffset");
 
     private final String brokerGroup;
     private final ClientAccess access;
@@ -140,32 +136,12 @@ public final class AuditFilter implements RequestHandler {
                     RequestCode.UPDATE_AND_CREATE_SUBSCRIPTIONGROUP_LIST ->
                     "PUT_GROUP";
             case RequestCode.DELETE_SUBSCRIPTIONGROUP -> "DELETE_GROUP";
-            case WaystationRequestCode.UNDELETE -> "UNDELETE";
             case RequestCode.INVOKE_BROKER_TO_RESET_OFFSET -> "RESET_OFFSETS";
             case RequestCode.UPDATE_CONSUMER_OFFSET ->
                     request.has(WaystationRequestCode.RESET_FIELD) ? "RESET_OFFSETS" : null;
             case RequestCode.CLONE_GROUP_OFFSET -> "CLONE_OFFSETS";
             case RequestCode.SET_MESSAGE_REQUEST_MODE -> "SET_REQUEST_MODE";
             case RequestCode.DELETE_EXPIRED_COMMITLOG -> "TRIM_LOG";
-            case WaystationRequestCode.REDELIVER_DEAD_LETTERS ->
-                    "true".equals(request.optionalText("preview"))
-                            ? null
-                            : "REDELIVER_DEAD_LETTERS";
-            case WaystationRequestCode.MARK_DEAD_LETTERS -> "MARK_DEAD_LETTERS";
-            case WaystationRequestCode.CONTROL_RETENTION ->
-                    switch (request.optionalText("action", "")) {
-                        case "status",
-                                "policies",
-                                "previewPolicy",
-                                "previewPolicies",
-                                "previewLimits",
-                                "previewPurge",
-                                "listScheduled",
-                                "removals",
-                                "summary" ->
-                                null;
-                        default -> "CONTROL_RETENTION";
-                    };
             default -> null;
         };
     }

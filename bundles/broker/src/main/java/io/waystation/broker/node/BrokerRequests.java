@@ -10,13 +10,15 @@ import io.waystation.broker.remoting.admin.DeadLetterProcessor;
 import io.waystation.broker.remoting.admin.MemberProcessor;
 import io.waystation.broker.remoting.admin.MessageProcessor;
 import io.waystation.broker.remoting.admin.OffsetResetProcessor;
+import io.waystation.broker.remoting.admin.OpenTransactionsProcessor;
+import io.waystation.broker.remoting.admin.PolicyProcessor;
 import io.waystation.broker.remoting.admin.QueueHeadProcessor;
 import io.waystation.broker.remoting.admin.ReplicationProcessor;
 import io.waystation.broker.remoting.admin.RetentionProcessor;
 import io.waystation.broker.remoting.admin.RuntimeProcessor;
+import io.waystation.broker.remoting.admin.ScheduledProcessor;
 import io.waystation.broker.remoting.admin.SettingsProcessor;
 import io.waystation.broker.remoting.admin.StatisticsProcessor;
-import io.waystation.broker.remoting.admin.StorageProcessor;
 import io.waystation.broker.remoting.admin.TopicSummaryProcessor;
 import io.waystation.broker.remoting.admin.UndeleteProcessor;
 import io.waystation.broker.remoting.consume.AssignmentProcessor;
@@ -56,7 +58,6 @@ final class BrokerRequests implements RequestHandler {
     private final RecallProcessor recalls;
     private final MessageProcessor messages;
     private final SettingsProcessor settings;
-    private final UndeleteProcessor deleted;
     private final StatisticsProcessor statistics;
     private final PopProcessor pops;
     private final AssignmentProcessor assignments;
@@ -66,11 +67,9 @@ final class BrokerRequests implements RequestHandler {
     private final ReplyProcessor replies;
     private final RuntimeProcessor runtime;
     private final ProbeProcessor probes;
-    private final StorageProcessor storage;
-    private final RetentionProcessor retention;
     private final ReplicationProcessor replication;
     private final JmsProcessor jms;
-    private final DeadLetterProcessor deadLetters;
+    private final TopicSummaryProcessor summaries;
     private final CallTable calls;
 
     BrokerRequests(
@@ -103,38 +102,36 @@ final class BrokerRequests implements RequestHandler {
         this.sendBacks = new SendBackProcessor(context, engine.sends());
         this.messages = new MessageProcessor(context);
         this.settings = new SettingsProcessor(context, engine.topics(), engine.retention());
-        this.deleted = new UndeleteProcessor(context, engine.undelete(), engine.storage());
         this.backlogs = new BacklogProcessor(context, sessions);
         this.statistics = new StatisticsProcessor(context, sessions, backlogs);
         this.offsetResets =
                 new OffsetResetProcessor(context, engine.resets(), engine.offsets(), sessions);
         this.members = new MemberProcessor(context, sessions);
-        this.storage = new StorageProcessor(context, engine.storage());
         this.replies = replies;
         this.runtime = runtime;
         this.probes = probes;
-        this.retention =
-                new RetentionProcessor(
-                        engine.retention(),
-                        engine.scheduled(),
-                        engine.transactions(),
-                        engine.removals(),
-                        engine.view(),
-                        sessions,
-                        new TopicSummaryProcessor(
-                                engine.storage(),
-                                engine.retention().policies(),
-                                context.traffic(),
-                                backlogs,
-                                context));
-        this.deadLetters =
-                new DeadLetterProcessor(context, engine.sends(), engine.deadLetters(), sessions);
         this.pops = pops;
         this.assignments = new AssignmentProcessor(context, engine.pops(), sessions);
+        this.summaries =
+                new TopicSummaryProcessor(
+                        context, engine.storage(), engine.retention().policies(), backlogs);
         this.calls = calls;
         runtime.serve(calls);
         pops.serve(calls);
+        summaries.serve(calls);
+        serveCalls(engine, sessions);
+    }
+
+    /** Adds the processors that serve only calls. */
+    private void serveCalls(GroupEngine engine, Sessions sessions) {
         new QueueHeadProcessor(context, sessions, backlogs, engine.skips(), engine.resets())
+                .serve(calls);
+        new RetentionProcessor(group, engine.retention(), engine.removals()).serve(calls);
+        new PolicyProcessor(engine.retention().policies(), engine.view(), sessions).serve(calls);
+        new ScheduledProcessor(group, engine.scheduled()).serve(calls);
+        new OpenTransactionsProcessor(group, engine.transactions()).serve(calls);
+        new UndeleteProcessor(context, engine.undelete(), engine.storage()).serve(calls);
+        new DeadLetterProcessor(context, engine.sends(), engine.deadLetters(), sessions)
                 .serve(calls);
     }
 
@@ -245,8 +242,6 @@ final class BrokerRequests implements RequestHandler {
             case RequestCode.UPDATE_AND_CREATE_TOPIC -> settings.putTopic(channel, request);
             case RequestCode.UPDATE_AND_CREATE_TOPIC_LIST -> settings.putTopics(channel, request);
             case RequestCode.DELETE_TOPIC_IN_BROKER -> settings.deleteTopic(channel, request);
-            case WaystationRequestCode.LIST_DELETED -> deleted.list(channel, request);
-            case WaystationRequestCode.UNDELETE -> deleted.undelete(channel, request);
             case RequestCode.GET_TOPIC_CONFIG -> settings.topic(channel, request);
             case RequestCode.GET_ALL_TOPIC_CONFIG -> settings.topics(channel, request);
             case RequestCode.GET_SYSTEM_TOPIC_LIST_FROM_BROKER ->
@@ -264,12 +259,8 @@ final class BrokerRequests implements RequestHandler {
                     // Respond with success and do nothing, because the store never leaves expired
                     // queues or unused topics behind.
                     channel.respond(request.response(ResponseCode.SUCCESS));
-            case WaystationRequestCode.CONTROL_RETENTION -> retention.handle(channel, request);
             case RequestCode.DELETE_EXPIRED_COMMITLOG -> runtime.trim(channel, request);
             case RequestCode.INVOKE_BROKER_TO_RESET_OFFSET -> offsetResets.reset(channel, request);
-            case WaystationRequestCode.REDELIVER_DEAD_LETTERS ->
-                    deadLetters.redeliver(channel, request);
-            case WaystationRequestCode.MARK_DEAD_LETTERS -> deadLetters.mark(channel, request);
             case RequestCode.CLONE_GROUP_OFFSET -> offsetResets.copy(channel, request);
             default -> dispatchQuery(channel, request);
         }
@@ -280,7 +271,8 @@ final class BrokerRequests implements RequestHandler {
         switch (request.code()) {
             case RequestCode.GET_BROKER_RUNTIME_INFO -> runtime.runtime(channel, request);
             case WaystationRequestCode.PROBE -> probes.probe(channel, request);
-            case WaystationRequestCode.STORAGE_USAGE -> storage.handle(channel, request);
+            case WaystationRequestCode.COUNT_UNIMPORTED ->
+                    summaries.countUnimported(channel, request);
             case RequestCode.GET_BROKER_HA_STATUS -> replication.status(channel, request);
             case RequestCode.VIEW_BROKER_STATS_DATA -> runtime.traffic(channel, request);
             case RequestCode.QUERY_CONSUME_QUEUE -> messages.entries(channel, request);
@@ -294,9 +286,6 @@ final class BrokerRequests implements RequestHandler {
                     statistics.consumersOfTopic(channel, request);
             case RequestCode.QUERY_TOPICS_BY_CONSUMER ->
                     statistics.topicsOfConsumer(channel, request);
-            case WaystationRequestCode.COUNT_DEAD_LETTERS -> deadLetters.count(channel, request);
-            case WaystationRequestCode.LIST_PENDING_DEAD_LETTERS ->
-                    deadLetters.listPending(channel, request);
             case WaystationRequestCode.GET_BACKLOG -> backlogs.ofReader(channel, request);
             case RequestCode.GET_CONSUME_STATS -> backlogs.ofGroup(channel, request);
             case RequestCode.GET_BROKER_CONSUME_STATS -> backlogs.ofBroker(channel, request);

@@ -12,7 +12,6 @@ import io.waystation.internal.store.StateTable;
 import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.RequestCode;
 import io.waystation.wire.ResponseCode;
-import io.waystation.wire.WaystationRequestCode;
 import io.waystation.wire.WireException;
 import io.waystation.wire.net.RemotingChannel;
 import io.waystation.wire.net.RequestHandler;
@@ -31,15 +30,8 @@ record DrainFilter(BrokerContext context, JmsLog log, RequestHandler next)
     @Override
     public void handle(RemotingChannel channel, RemotingCommand request) throws Exception {
         if (isDraining() && addsData(request.code())) {
-            channel.respond(
-                    Refusals.counted(
-                            context,
-                            request,
-                            request.response(
-                                    ResponseCode.SERVICE_NOT_AVAILABLE,
-                                    "Broker group "
-                                            + context.options().group()
-                                            + " is being deleted and accepts no new messages")));
+            RemotingCommand refusal = Refusals.draining(context.group()).response(request);
+            channel.respond(Refusals.counted(context, request, refusal));
         } else {
             next.handle(channel, request);
         }
@@ -53,8 +45,7 @@ record DrainFilter(BrokerContext context, JmsLog log, RequestHandler next)
         return switch (code) {
             case RequestCode.SEND_MESSAGE,
                     RequestCode.SEND_MESSAGE_V2,
-                    RequestCode.SEND_BATCH_MESSAGE,
-                    WaystationRequestCode.UNDELETE ->
+                    RequestCode.SEND_BATCH_MESSAGE ->
                     true;
             default -> false;
         };

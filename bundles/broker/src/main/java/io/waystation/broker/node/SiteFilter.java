@@ -6,7 +6,6 @@ import io.waystation.broker.remoting.CallTable;
 import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.RequestCode;
 import io.waystation.wire.ResponseCode;
-import io.waystation.wire.WaystationRequestCode;
 import io.waystation.wire.net.RemotingChannel;
 import io.waystation.wire.net.RequestHandler;
 
@@ -42,8 +41,7 @@ public record SiteFilter(SiteFence fence, CallTable calls, BrokerRequests next)
                     RequestCode.UNREGISTER_CLIENT,
                     RequestCode.GET_BROKER_CONFIG,
                     RequestCode.GET_BROKER_RUNTIME_INFO,
-                    RequestCode.GET_BROKER_HA_STATUS,
-                    WaystationRequestCode.STORAGE_USAGE ->
+                    RequestCode.GET_BROKER_HA_STATUS ->
                     true;
             default -> false;
         };

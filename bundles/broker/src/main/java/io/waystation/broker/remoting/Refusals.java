@@ -106,6 +106,13 @@ public final class Refusals {
                 CodedMessage.of("SYSTEM_TOPIC", "topic {0} is a system topic", topic).at("topic"));
     }
 
+    /** Returns the error for a request that would add messages to a group that is being deleted. */
+    public static WireException draining(String group) {
+        return new WireException(
+                ResponseCode.SERVICE_NOT_AVAILABLE,
+                "Broker group " + group + " is being deleted and accepts no new messages");
+    }
+
     /** Counts a refusal for its topic if the request is a send, and returns the response. */
     public static RemotingCommand counted(
             BrokerContext context, RemotingCommand request, RemotingCommand response) {

@@ -1,15 +1,17 @@
 package io.waystation.management.messaging;
 
-import io.waystation.client.Admin;
 import io.waystation.client.GroupTopics;
 import io.waystation.client.Puller;
+import io.waystation.internal.call.TopicCalls;
+import io.waystation.internal.call.TopicName;
+import io.waystation.internal.call.TopicSummary;
 import io.waystation.management.Resource;
+import io.waystation.management.core.connect.Cluster;
 import io.waystation.wire.body.MessageQueue;
 import io.waystation.wire.message.Names;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -17,10 +19,9 @@ import java.util.stream.Stream;
 /**
  * Finds the messages that removing a topic from one broker group would lose. Thread-safe; blocks.
  *
- * @param admin must omit no broker group, because a consumer group anywhere is a reader
  * @param isVisible whether an obstacle may name a consumer group
  */
-record RemovalObstacles(Admin admin, Puller puller, Predicate<Resource> isVisible) {
+record RemovalObstacles(Cluster cluster, Predicate<Resource> isVisible) {
 
     /** Describes those messages, or returns an empty string if there are none. */
     String describe(GroupTopics group, String topic) {
@@ -32,22 +33,29 @@ record RemovalObstacles(Admin admin, Puller puller, Predicate<Resource> isVisibl
             return (pending < 0 ? "perhaps some" : pending) + " scheduled or half messages";
         }
         List<String> left = unconsumed(group, topic);
-        Map<String, String> summary = group.summary(topic);
-        long unimported = Long.parseLong(summary.getOrDefault("unimported", "0"));
+        TopicCalls.Figures figures =
+                cluster.call(group.master(), TopicCalls.SUMMARY, new TopicName(topic));
+        long unimported = figures.unimported();
         if (unimported > 0) {
             left.add(unimported + " messages for a linked JMS destination");
         }
-        long ageMs = Long.parseLong(summary.getOrDefault("promisedAgeMs", "0"));
+        long ageMs = figures.promisedAgeMs();
         long promised = ageMs == 0 ? 0 : countYoungerThan(group, topic, ageMs);
         if (promised > 0) {
-            String policy = summary.getOrDefault("limit.age", "").replaceFirst("^\\S* ", "");
+            String policy =
+                    figures.summary().limits().stream()
+                            .filter(limit -> limit.name().equals("age"))
+                            .map(TopicSummary.Limit::policy)
+                            .findAny()
+                            .orElse("");
             left.add(promised + " messages within the age that policy '" + policy + "' promises");
         }
         return String.join(", ", left);
     }
 
     private List<String> unconsumed(GroupTopics group, String topic) {
-        Set<String> consumers = admin.consumerGroups(topic);
+        // A consumer group in any broker group is a reader.
+        Set<String> consumers = cluster.completeAdmin().consumerGroups(topic);
         long unread = consumers.isEmpty() ? group.messages(topic) : 0;
         List<String> left = new ArrayList<>();
         if (unread > 0) {
@@ -72,9 +80,10 @@ record RemovalObstacles(Admin admin, Puller puller, Predicate<Resource> isVisibl
     }
 
     private long countYoungerThan(GroupTopics group, String topic, long ageMs) {
+        Puller puller = cluster.client().puller(Cluster.CONSOLE_GROUP);
         long sinceMs = Math.max(0, System.currentTimeMillis() - ageMs);
         long messages = 0;
-        for (MessageQueue queue : admin.topicStats(topic).keySet()) {
+        for (MessageQueue queue : cluster.completeAdmin().topicStats(topic).keySet()) {
             if (queue.brokerName().equals(group.name())) {
                 messages += puller.count(queue, puller.offsetAt(queue, sinceMs), Long.MAX_VALUE);
             }

@@ -4,13 +4,15 @@ import io.waystation.client.Admin;
 import io.waystation.client.GroupTopics;
 import io.waystation.client.LossConsent;
 import io.waystation.client.WaystationException;
+import io.waystation.internal.call.DeletedObject;
+import io.waystation.internal.call.DeletionCalls;
+import io.waystation.internal.call.None;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.Rejection;
 import io.waystation.management.Resource;
 import io.waystation.management.core.connect.Cluster;
 import io.waystation.management.messaging.TopicMove.Kind;
-import io.waystation.wire.ResponseCode;
 import io.waystation.wire.body.QueueData;
 import io.waystation.wire.body.TopicConfig;
 
@@ -58,9 +60,7 @@ final class TopicAssignment {
         this.cluster = cluster;
         admin = cluster.completeAdmin();
         groups = admin.brokerGroups().requireAll();
-        obstacles =
-                new RemovalObstacles(
-                        admin, cluster.client().puller(Cluster.CONSOLE_GROUP), isVisible);
+        obstacles = new RemovalObstacles(cluster, isVisible);
         for (String name : desired) {
             if (!groups.containsKey(name)) {
                 throw Rejection.NO_BROKER_GROUP.exception(name);
@@ -201,23 +201,17 @@ final class TopicAssignment {
         }
     }
 
-    /**
-     * Returns 0 if the group has no record of a deletion. A row starts with kind, name and time.
-     */
+    /** Returns 0 if the group has no record of a deletion. */
     private long deletedAtMs(String topic, String group) {
-        String prefix = "TOPIC " + topic + " ";
-        try {
-            return topicsOf(group).deleted().values().stream()
-                    .filter(row -> row.startsWith(prefix))
-                    .mapToLong(row -> Long.parseLong(row.split(" ", 4)[2]))
-                    .max()
-                    .orElse(0);
-        } catch (WaystationException e) {
-            if (e.responseCode() != ResponseCode.REQUEST_CODE_NOT_SUPPORTED) {
-                throw e;
-            }
-            return 0;
-        }
+        return cluster
+                .call(topicsOf(group).master(), DeletionCalls.LIST, None.NONE)
+                .objects()
+                .stream()
+                .filter(each ->
+                        each.kind() == DeletedObject.Kind.TOPIC && each.name().equals(topic))
+                .mapToLong(DeletedObject::deletedAtMs)
+                .max()
+                .orElse(0);
     }
 
     /**

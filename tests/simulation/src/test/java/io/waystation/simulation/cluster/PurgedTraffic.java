@@ -1,5 +1,7 @@
 package io.waystation.simulation.cluster;
 
+import io.waystation.internal.call.CallCodec;
+import io.waystation.internal.call.PolicyCalls;
 import io.waystation.store.lmdb.env.Directories;
 import io.waystation.store.lmdb.segment.SegmentRow;
 import io.waystation.wire.RemotingCommand;
@@ -63,10 +65,11 @@ public final class PurgedTraffic {
     private void purge() throws Exception {
         RemotingCommand response =
                 master.call(
-                        RemotingCommand.request(WaystationRequestCode.CONTROL_RETENTION)
-                                .add("action", "purge")
-                                .add("topic", TOPIC)
-                                .add("position", Long.MAX_VALUE));
+                        RemotingCommand.request(WaystationRequestCode.CALL)
+                                .add(WaystationRequestCode.CALL_FIELD, PolicyCalls.PURGE.name())
+                                .withBody(
+                                        CallCodec.encode(
+                                                new PolicyCalls.Purge(TOPIC, Long.MAX_VALUE, ""))));
         response.release();
         require(response);
     }

@@ -14,13 +14,17 @@ import io.waystation.client.ProducerOptions;
 import io.waystation.client.StartFrom;
 import io.waystation.client.Waystation;
 import io.waystation.grpc.GrpcProtocol;
+import io.waystation.internal.call.DeadLetterCalls;
+import io.waystation.internal.call.DeadLetterCalls.Queue;
+import io.waystation.internal.call.DeadLetterCalls.Range;
+import io.waystation.internal.call.DeadLetterCalls.Redeliver;
 import io.waystation.management.Role;
-import io.waystation.management.core.connect.Cluster;
 import io.waystation.management.messaging.browse.DeadLetterSelection;
 import io.waystation.management.messaging.browse.DeadLetters;
 import io.waystation.management.service.Management;
 import io.waystation.simulation.embedded.NodeApi;
 import io.waystation.simulation.gateway.Gateways;
+import io.waystation.system.client.AdminCalls;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -145,9 +149,11 @@ final class RedeliveryFailoverTest {
                             .redelivered());
             // The master alone copies and marks, so it does not matter whether its response
             // arrives.
-            client.admin()
-                    .topicsOf("g1")
-                    .redeliverOnce(Cluster.CONSOLE_GROUP, "billing", 0, 280, 281);
+            AdminCalls.call(
+                    client.admin(),
+                    client.admin().topicsOf("g1").master(),
+                    DeadLetterCalls.REDELIVER,
+                    new Redeliver(new Range(new Queue("billing", 0), 280, 281), true));
             nodes.kill(master);
             assertNotEquals(master, nodes.master());
             assertEquals(

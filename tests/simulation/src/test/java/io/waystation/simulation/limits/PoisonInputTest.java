@@ -14,10 +14,12 @@ import io.waystation.client.ClientOptions;
 import io.waystation.client.PopConsumer;
 import io.waystation.client.PopOptions;
 import io.waystation.client.Waystation;
-import io.waystation.wire.RemotingCommand;
+import io.waystation.internal.call.DeadLetterCalls;
+import io.waystation.internal.call.DeadLetterCalls.Queue;
+import io.waystation.internal.call.DeadLetterCalls.Range;
+import io.waystation.internal.call.DeadLetterCalls.Redeliver;
 import io.waystation.wire.RequestCode;
 import io.waystation.wire.ResponseCode;
-import io.waystation.wire.WaystationRequestCode;
 import io.waystation.wire.message.Deduplication;
 import io.waystation.wire.message.StoredMessage;
 
@@ -121,11 +123,9 @@ final class PoisonInputTest {
                 onQueue(RequestCode.UPDATE_CONSUMER_OFFSET, "g", "%RETRY%g", 0)
                         .add("commitOffset", 1));
         broker.ok(
-                RemotingCommand.request(WaystationRequestCode.REDELIVER_DEAD_LETTERS)
-                        .add("consumerGroup", "g")
-                        .add("queueId", 0)
-                        .add("offset", 0)
-                        .add("endOffset", 1));
+                Requests.call(
+                        DeadLetterCalls.REDELIVER,
+                        new Redeliver(new Range(new Queue("g", 0), 0, 1), false)));
         assertEquals(value, broker.message("%RETRY%g", 1).property("p"));
     }
 

@@ -8,6 +8,7 @@ import io.waystation.broker.group.GroupFixture;
 import io.waystation.broker.group.format.Deletion;
 import io.waystation.broker.group.format.TopicSettings;
 import io.waystation.broker.group.retention.PolicyCommands;
+import io.waystation.internal.call.PolicyCalls;
 import io.waystation.internal.settings.data.TopicPolicy;
 import io.waystation.management.messaging.retention.PolicyEdits;
 import io.waystation.simulation.retention.Model.Reader;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** What operators, disks and clocks do in one step. */
 record Administration(World world, Random random) {
@@ -60,15 +62,18 @@ record Administration(World world, Random random) {
                         world.model.setLimit(
                                 topic, topic.equals(pattern), limit.name, limit.value));
         for (ModelledBroker broker : world.running()) {
-            PolicyCommands.Effect preview =
-                    broker.group.result(reply -> policies(broker).preview(List.of(policy), reply));
+            PolicyCalls.Preview preview =
+                    broker.group.result(reply ->
+                            policies(broker).preview(List.of(policy), _ -> Stream.of(), reply));
             boolean hasRoom = broker.usedBytes() < ModelledBroker.DISK_BYTES * 3 / 4;
             set(broker, policy);
             int deleted = enforce(broker);
             // A longer limit can shift what a nearly full disk deletes, which is no effect of the
             // policy.
             assertEquals(
-                    hasRoom ? preview.messages() : deleted, deleted, "the preview of " + policy);
+                    hasRoom ? preview.effect().messages() : deleted,
+                    deleted,
+                    "the preview of " + policy);
         }
     }
 
@@ -100,10 +105,10 @@ record Administration(World world, Random random) {
     }
 
     private void purge(ModelledBroker broker, String topic) {
-        PolicyCommands.Effect preview =
+        PolicyCalls.Effect preview =
                 broker.group.result(reply -> policies(broker).previewPurge(topic, reply));
         requestRemoval(broker, topic, true);
-        PolicyCommands.Effect effect =
+        PolicyCalls.Effect effect =
                 broker.group.result(
                         reply -> policies(broker).purge(topic, preview.position(), "ann", reply));
         assertEquals(

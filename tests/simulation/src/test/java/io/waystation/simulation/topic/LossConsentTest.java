@@ -16,10 +16,13 @@ import io.waystation.client.Producer;
 import io.waystation.client.ProducerOptions;
 import io.waystation.client.Waystation;
 import io.waystation.client.WaystationException;
+import io.waystation.internal.call.TopicCalls;
+import io.waystation.internal.call.TopicName;
 import io.waystation.simulation.cluster.RawClient;
 import io.waystation.simulation.embedded.ApiPort;
 import io.waystation.simulation.embedded.EmbeddedCluster;
 import io.waystation.simulation.embedded.NodeApi;
+import io.waystation.system.client.AdminCalls;
 import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.RequestCode;
 import io.waystation.wire.ResponseCode;
@@ -233,7 +236,13 @@ final class LossConsentTest {
         api.post("/groups", Map.of("name", "Glinked"));
         client.puller("Glinked").commit(new MessageQueue("linked", "g1", 0), 3);
         await().until(() ->
-                client.admin().topicsOf("g1").summary("linked").get("unimported").equals("2"));
+                AdminCalls.call(
+                                        client.admin(),
+                                        client.admin().topicsOf("g1").master(),
+                                        TopicCalls.SUMMARY,
+                                        new TopicName("linked"))
+                                .unimported()
+                        == 2);
 
         assertRefused("2 unread messages of linked", () -> api.delete("/topics/linked"));
         assertRefused(

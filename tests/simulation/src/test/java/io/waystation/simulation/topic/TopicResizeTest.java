@@ -9,10 +9,13 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.waystation.client.ClientOptions;
 import io.waystation.client.LossConsent;
 import io.waystation.client.Waystation;
+import io.waystation.internal.call.TopicCalls;
+import io.waystation.internal.call.TopicName;
 import io.waystation.simulation.cluster.RawClient;
 import io.waystation.simulation.embedded.EmbeddedCluster;
 import io.waystation.simulation.embedded.EmbeddedCluster.Shape;
 import io.waystation.simulation.embedded.NodeApi;
+import io.waystation.system.client.AdminCalls;
 import io.waystation.wire.ResponseCode;
 import io.waystation.wire.body.MessageQueue;
 import io.waystation.wire.body.TopicConfig;
@@ -139,7 +142,14 @@ final class TopicResizeTest {
             client.puller("C").commit(queue(0), 3);
             cluster.await(
                     "the first import",
-                    () -> client.admin().topicsOf("g1").summary("T").get("unimported").equals("2"));
+                    () ->
+                            AdminCalls.call(
+                                                    client.admin(),
+                                                    client.admin().topicsOf("g1").master(),
+                                                    TopicCalls.SUMMARY,
+                                                    new TopicName("T"))
+                                            .unimported()
+                                    == 2);
             api.post("/broker-groups/g2/create", Map.of());
 
             JsonNode moves = api.post("/topics/T/spread", Map.of("groups", "g2"));

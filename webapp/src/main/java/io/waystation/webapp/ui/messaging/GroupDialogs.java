@@ -1,9 +1,9 @@
 package io.waystation.webapp.ui.messaging;
 
+import io.waystation.internal.call.DeletedObject;
 import io.waystation.management.core.connect.ConsumerGroup;
 import io.waystation.management.messaging.ConsumerGroups;
 import io.waystation.management.messaging.DeliverySettings;
-import io.waystation.management.messaging.undelete.DeletedObject;
 import io.waystation.webapp.ui.ConsoleView;
 import io.waystation.webapp.ui.ErrorMessages;
 import io.waystation.webapp.ui.Form;

@@ -4,6 +4,7 @@ import com.vaadin.flow.component.button.ButtonVariant;
 import com.vaadin.flow.component.textfield.TextField;
 import com.vaadin.flow.router.Route;
 
+import io.waystation.internal.call.DeletedObject;
 import io.waystation.management.core.connect.ConsumerGroup;
 import io.waystation.management.core.connect.Load;
 import io.waystation.management.messaging.ConsumerGroups;
@@ -11,7 +12,6 @@ import io.waystation.management.messaging.DeliverySettings;
 import io.waystation.management.messaging.Messages;
 import io.waystation.management.messaging.browse.DeadLetterSelection;
 import io.waystation.management.messaging.browse.DeadLetters;
-import io.waystation.management.messaging.undelete.DeletedObject;
 import io.waystation.management.monitoring.metrics.ConsumerHealth;
 import io.waystation.management.monitoring.metrics.History;
 import io.waystation.webapp.ui.ConsoleView;

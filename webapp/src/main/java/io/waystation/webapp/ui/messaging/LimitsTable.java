@@ -2,8 +2,8 @@ package io.waystation.webapp.ui.messaging;
 
 import com.vaadin.flow.component.grid.GridVariant;
 
+import io.waystation.internal.call.TopicSummary;
 import io.waystation.management.Role;
-import io.waystation.management.messaging.summary.TopicSummary;
 import io.waystation.management.security.quota.QuotaStatus;
 import io.waystation.webapp.ui.CurrentUser;
 import io.waystation.webapp.ui.DataGrid;

@@ -3,6 +3,7 @@ package io.waystation.webapp.ui.messaging;
 import com.vaadin.flow.component.formlayout.FormLayout;
 import com.vaadin.flow.component.textfield.TextField;
 
+import io.waystation.internal.call.PolicyCalls;
 import io.waystation.management.messaging.retention.PolicyStatus;
 import io.waystation.management.messaging.retention.RetentionEffect;
 import io.waystation.management.messaging.retention.TopicRetentionActions;
@@ -111,7 +112,7 @@ record PolicyDialogs(ConsoleView view) {
     private String consequence(RetentionEffect effect) {
         List<String> sentences = new ArrayList<>();
         sentences.add(view.getTranslation("retention.matches", effect.topics()));
-        for (RetentionEffect.LimitChange change : effect.limits()) {
+        for (PolicyCalls.LimitChange change : effect.limits()) {
             sentences.add(
                     view.getTranslation(
                             "retention.limits",

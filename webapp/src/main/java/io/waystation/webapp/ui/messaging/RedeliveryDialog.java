@@ -5,6 +5,7 @@ import com.vaadin.flow.component.html.ListItem;
 import com.vaadin.flow.component.html.Paragraph;
 import com.vaadin.flow.component.html.UnorderedList;
 
+import io.waystation.internal.call.DeadLetterCalls;
 import io.waystation.management.messaging.browse.DeadLetterSelection;
 import io.waystation.management.messaging.browse.DeadLetters;
 import io.waystation.management.messaging.browse.Redelivery;
@@ -64,7 +65,7 @@ public final class RedeliveryDialog {
             return content;
         }
         UnorderedList outcomes = new UnorderedList();
-        for (Redelivery.Outcome outcome : preview.outcomes()) {
+        for (DeadLetterCalls.Outcome outcome : preview.outcomes()) {
             outcomes.add(
                     new ListItem(
                             view.getTranslation(

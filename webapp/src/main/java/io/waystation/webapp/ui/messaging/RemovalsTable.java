@@ -3,8 +3,8 @@ package io.waystation.webapp.ui.messaging;
 import com.vaadin.flow.component.html.Div;
 import com.vaadin.flow.component.html.Span;
 
+import io.waystation.internal.call.RetentionCalls.Removal;
 import io.waystation.management.messaging.retention.TopicRemovals;
-import io.waystation.management.messaging.retention.TopicRemovals.Removal;
 import io.waystation.spi.text.Text;
 import io.waystation.webapp.ui.DataGrid;
 import io.waystation.webapp.ui.ErrorMessages;

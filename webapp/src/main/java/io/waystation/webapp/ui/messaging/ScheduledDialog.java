@@ -3,9 +3,9 @@ package io.waystation.webapp.ui.messaging;
 import com.vaadin.flow.component.html.Paragraph;
 import com.vaadin.flow.data.provider.ListDataProvider;
 
+import io.waystation.internal.call.ScheduledCalls.Message;
 import io.waystation.management.messaging.retention.ScheduledMessages;
 import io.waystation.management.messaging.retention.ScheduledMessages.Listing;
-import io.waystation.management.messaging.retention.ScheduledMessages.Message;
 import io.waystation.webapp.ui.ConsoleView;
 import io.waystation.webapp.ui.DataGrid;
 import io.waystation.webapp.ui.Form;

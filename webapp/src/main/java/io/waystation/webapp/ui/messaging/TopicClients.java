@@ -1,10 +1,10 @@
 package io.waystation.webapp.ui.messaging;
 
+import io.waystation.internal.call.TopicSummary;
 import io.waystation.management.ManagementException;
 import io.waystation.management.core.connect.Requests;
 import io.waystation.management.messaging.ConsumerGroups;
 import io.waystation.management.messaging.summary.Summaries;
-import io.waystation.management.messaging.summary.TopicSummary;
 import io.waystation.management.service.Operator;
 import io.waystation.webapp.ui.DataGrid;
 import io.waystation.webapp.ui.Links;

@@ -3,10 +3,10 @@ package io.waystation.webapp.ui.messaging;
 import com.vaadin.flow.component.html.Div;
 import com.vaadin.flow.component.html.Span;
 
+import io.waystation.internal.call.TopicState;
+import io.waystation.internal.call.TopicSummary;
 import io.waystation.management.core.connect.Load;
 import io.waystation.management.core.connect.Topic;
-import io.waystation.management.messaging.summary.TopicState;
-import io.waystation.management.messaging.summary.TopicSummary;
 import io.waystation.webapp.ui.ErrorMessages;
 import io.waystation.webapp.ui.Figures;
 import io.waystation.webapp.ui.Formats;

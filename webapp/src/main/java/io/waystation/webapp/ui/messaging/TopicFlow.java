@@ -1,8 +1,8 @@
 package io.waystation.webapp.ui.messaging;
 
+import io.waystation.internal.call.TopicState;
 import io.waystation.management.core.connect.Load;
 import io.waystation.management.core.connect.Topic;
-import io.waystation.management.messaging.summary.TopicState;
 import io.waystation.webapp.ui.Status;
 
 /** Whether a topic takes messages, the most urgent state first. */

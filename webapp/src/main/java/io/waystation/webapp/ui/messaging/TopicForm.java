@@ -4,11 +4,11 @@ import com.vaadin.flow.component.checkbox.Checkbox;
 import com.vaadin.flow.component.textfield.IntegerField;
 import com.vaadin.flow.component.textfield.TextField;
 
+import io.waystation.internal.call.DeletedObject;
 import io.waystation.management.core.connect.Topic;
 import io.waystation.management.messaging.HiddenMessages;
 import io.waystation.management.messaging.Topics;
 import io.waystation.management.messaging.summary.Summaries;
-import io.waystation.management.messaging.undelete.DeletedObject;
 import io.waystation.webapp.ui.ConsoleView;
 import io.waystation.webapp.ui.ErrorMessages;
 import io.waystation.webapp.ui.Form;

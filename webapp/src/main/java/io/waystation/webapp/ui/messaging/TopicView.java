@@ -5,6 +5,7 @@ import com.vaadin.flow.component.button.Button;
 import com.vaadin.flow.component.html.Span;
 import com.vaadin.flow.router.Route;
 
+import io.waystation.internal.call.TopicSummary;
 import io.waystation.management.Action;
 import io.waystation.management.Resource;
 import io.waystation.management.core.connect.Load;
@@ -16,7 +17,6 @@ import io.waystation.management.messaging.retention.RetentionEffect;
 import io.waystation.management.messaging.retention.TopicRemovals;
 import io.waystation.management.messaging.retention.TopicRetentionActions;
 import io.waystation.management.messaging.summary.Summaries;
-import io.waystation.management.messaging.summary.TopicSummary;
 import io.waystation.management.monitoring.alert.Alarms;
 import io.waystation.management.monitoring.alert.ClusterAlarm;
 import io.waystation.management.monitoring.metrics.Measure;

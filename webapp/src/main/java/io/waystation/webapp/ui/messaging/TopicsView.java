@@ -5,12 +5,12 @@ import com.vaadin.flow.component.checkbox.Checkbox;
 import com.vaadin.flow.component.html.Span;
 import com.vaadin.flow.router.Route;
 
+import io.waystation.internal.call.DeletedObject;
+import io.waystation.internal.call.TopicState;
 import io.waystation.management.core.connect.Load;
 import io.waystation.management.core.connect.Topic;
 import io.waystation.management.messaging.Topics;
 import io.waystation.management.messaging.summary.Summaries;
-import io.waystation.management.messaging.summary.TopicState;
-import io.waystation.management.messaging.undelete.DeletedObject;
 import io.waystation.management.monitoring.metrics.History;
 import io.waystation.webapp.ui.ConsoleView;
 import io.waystation.webapp.ui.DataGrid;

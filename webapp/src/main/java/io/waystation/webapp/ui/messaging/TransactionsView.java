@@ -4,9 +4,9 @@ import com.vaadin.flow.component.html.Paragraph;
 import com.vaadin.flow.component.textfield.TextField;
 import com.vaadin.flow.router.Route;
 
+import io.waystation.internal.call.TransactionCalls.OpenTransaction;
 import io.waystation.management.core.connect.Omissions;
 import io.waystation.management.messaging.retention.OpenTransactions;
-import io.waystation.management.messaging.retention.OpenTransactions.OpenTransaction;
 import io.waystation.management.messaging.retention.OpenTransactions.TransactionList;
 import io.waystation.webapp.ui.ConsoleView;
 import io.waystation.webapp.ui.DataGrid;

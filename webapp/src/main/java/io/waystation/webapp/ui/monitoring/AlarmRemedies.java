@@ -3,10 +3,10 @@ package io.waystation.webapp.ui.monitoring;
 import com.vaadin.flow.component.Component;
 import com.vaadin.flow.component.html.Anchor;
 
+import io.waystation.internal.call.RetentionReport;
 import io.waystation.management.Action;
 import io.waystation.management.messaging.jms.DestinationKind;
 import io.waystation.management.messaging.retention.RetentionActions;
-import io.waystation.management.messaging.retention.RetentionReport;
 import io.waystation.management.monitoring.alert.Alarm;
 import io.waystation.management.monitoring.alert.AlarmType;
 import io.waystation.spi.alarm.AlarmSubject.Kind;

@@ -2,7 +2,7 @@ package io.waystation.broker.group.deadletter;
 
 import io.waystation.broker.group.batch.BatchPipeline;
 import io.waystation.broker.group.command.CommandDispatcher;
-import io.waystation.broker.group.command.Reply;
+import io.waystation.broker.group.command.Completion;
 import io.waystation.broker.group.format.DeadLetterMarks;
 import io.waystation.broker.group.format.EntryCodec;
 import io.waystation.broker.group.format.OffsetRanges;
@@ -64,21 +64,15 @@ public final class DeadLetterLog {
         return processed;
     }
 
-    /**
-     * Marks dead letters, and replies whether the feature level allowed that for all. Idempotent.
-     */
-    public void mark(QueueKey key, OffsetRanges letters, Reply<Boolean> reply) {
+    /** Marks dead letters. Idempotent. */
+    public void mark(QueueKey key, OffsetRanges letters, Completion completion) {
         dispatcher.post(
                 () -> {
                     Marking marking = new Marking(key, letters);
                     marking.write(pipeline.open(marking.lengthMax()));
-                    pipeline.complete(
-                            reply.with(
-                                    !marking.current()
-                                            .complement(0, Long.MAX_VALUE)
-                                            .intersects(letters)));
+                    pipeline.complete(completion);
                 },
-                reply);
+                completion);
     }
 
     /** Returns an effect that marks dead letters, and refuses its send if one is already marked. */

@@ -15,16 +15,15 @@ import io.waystation.broker.group.produce.SendQueue;
 import io.waystation.broker.group.state.GroupView;
 import io.waystation.broker.group.state.Overlay;
 import io.waystation.broker.group.state.PendingState;
+import io.waystation.internal.call.TransactionCalls.Selection;
+import io.waystation.internal.call.TransactionCalls.State;
 import io.waystation.spi.alarm.ReplicaAlarm;
 import io.waystation.spi.env.NodeClock;
-
-import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Supplier;
 
 /**
@@ -55,27 +54,6 @@ public final class OpenTransactions implements GroupFeature {
         LIST,
         COMMIT,
         DISCARD
-    }
-
-    /** The state of a transaction without an outcome. */
-    public enum State {
-        OPEN,
-        OVERDUE,
-        /** It has exceeded a limit, and is in {@link Names#DISCARDED_HALF_TOPIC}. */
-        SET_ASIDE
-    }
-
-    /**
-     * The transactions in a range of log positions.
-     *
-     * @param producerGroup null for all
-     * @param states {@link State#SET_ASIDE} alone, or any of the others
-     */
-    public record Selection(@Nullable String producerGroup, Set<State> states, long from, long to) {
-        boolean includes(Item item) {
-            return states.contains(item.state)
-                    && (producerGroup == null || producerGroup.equals(item.producerGroup));
-        }
     }
 
     /**
@@ -121,7 +99,7 @@ public final class OpenTransactions implements GroupFeature {
     }
 
     private void run(Selection selection, Decision decision, Reply<Page> reply) {
-        boolean isSetAside = selection.states.contains(State.SET_ASIDE);
+        boolean isSetAside = selection.states().contains(State.SET_ASIDE);
         Page page = isSetAside ? setAside.find(selection) : find(selection);
         boolean isCommit = decision == Decision.COMMIT;
         if (decision == Decision.LIST || page.items.isEmpty()) {
@@ -151,7 +129,7 @@ public final class OpenTransactions implements GroupFeature {
 
     private Page find(Selection selection) {
         List<Long> positions = new ArrayList<>();
-        long next = state.scanHalves(selection.from, selection.to, positions);
+        long next = state.scanHalves(selection.from(), selection.to(), positions);
         List<Item> items = new ArrayList<>();
         for (long position : positions) {
             PendingMessage half = state.message(StateKeys.HALF, position);
@@ -169,7 +147,11 @@ public final class OpenTransactions implements GroupFeature {
                                 half.message()));
             }
         }
-        return new Page(items.stream().filter(selection::includes).toList(), next);
+        return new Page(
+                items.stream()
+                        .filter(item -> selection.includes(item.state(), item.producerGroup()))
+                        .toList(),
+                next);
     }
 
     private long overdueBeforeMs() {

@@ -4,7 +4,6 @@ import io.waystation.broker.group.command.Completion;
 import io.waystation.broker.group.command.CompletionBarrier;
 import io.waystation.broker.group.command.Refusal;
 import io.waystation.broker.group.command.Refusal.Reason;
-import io.waystation.broker.group.command.Reply;
 import io.waystation.broker.group.deadletter.DeadLetterLog;
 import io.waystation.broker.group.format.EntryCodec;
 import io.waystation.broker.group.format.Names;
@@ -15,10 +14,10 @@ import io.waystation.broker.group.format.StoredMessageDecoder;
 import io.waystation.broker.group.format.TopicSettings;
 import io.waystation.broker.group.pending.OpenTransactions.Item;
 import io.waystation.broker.group.pending.OpenTransactions.Page;
-import io.waystation.broker.group.pending.OpenTransactions.Selection;
-import io.waystation.broker.group.pending.OpenTransactions.State;
 import io.waystation.broker.group.produce.SendCommand;
 import io.waystation.broker.group.state.PendingState;
+import io.waystation.internal.call.TransactionCalls.Selection;
+import io.waystation.internal.call.TransactionCalls.State;
 import io.waystation.internal.store.MessageSink;
 import io.waystation.internal.store.QueueIndex;
 import io.waystation.spi.alarm.ReplicaAlarm;
@@ -79,7 +78,9 @@ final class SetAsideHalves {
                 };
         long next = queue.positionFrom(queue.read(from, STEP, _ -> true, sink).nextOffset());
         return new Page(
-                items.stream().filter(selection::includes).toList(),
+                items.stream()
+                        .filter(item -> selection.includes(item.state(), item.producerGroup()))
+                        .toList(),
                 next >= selection.to() || items.isEmpty() ? PendingState.END : next);
     }
 
@@ -104,28 +105,7 @@ final class SetAsideHalves {
                             "too many older half messages are set aside: commit or discard those"
                                     + " first"));
         } else if (!isCommit) {
-            parts.marks()
-                    .mark(
-                            key,
-                            all,
-                            new Reply<>() {
-                                @Override
-                                public void done(Boolean isMarked) {
-                                    if (isMarked) {
-                                        completion.committed();
-                                    } else {
-                                        refused(
-                                                new Refusal(
-                                                        Reason.INVALID,
-                                                        "discard the older half messages first"));
-                                    }
-                                }
-
-                                @Override
-                                public void refused(Refusal refusal) {
-                                    completion.refused(refusal);
-                                }
-                            });
+            parts.marks().mark(key, all, completion);
         } else if (items.stream().anyMatch(item -> item.content().topic().isEmpty())) {
             completion.refused(
                     new Refusal(
@@ -190,7 +170,7 @@ final class SetAsideHalves {
                 parts.view().queue(key.queue()).positionFrom(pending.keySet().iterator().next());
         if (position != oldestPosition) {
             oldestPosition = position;
-            find(new Selection(null, Set.of(State.SET_ASIDE), position, position + 1))
+            find(new Selection("", Set.of(State.SET_ASIDE), position, position + 1))
                     .items()
                     .forEach(item -> oldestProducerGroup = item.producerGroup());
         }

@@ -9,6 +9,8 @@ import io.waystation.broker.group.config.GroupSetup;
 import io.waystation.broker.group.format.TopicSettings;
 import io.waystation.broker.group.retention.Cutoffs.Cutoff;
 import io.waystation.broker.group.settings.GroupSettings;
+import io.waystation.internal.call.PolicyCalls.Effect;
+import io.waystation.internal.call.PolicyCalls.Preview;
 import io.waystation.internal.settings.data.DataSetting;
 import io.waystation.internal.settings.data.TopicPolicy;
 
@@ -16,7 +18,9 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * An operator's commands for single topics: policies and purges, each with its preview.
@@ -30,35 +34,6 @@ public final class PolicyCommands {
     private final RetentionWriter writer;
     private final Supplier<RetentionLimits> limits;
     private final CommandDispatcher dispatcher;
-
-    /**
-     * What a command deletes at once.
-     *
-     * @param position the end of the log, which bounds the purge that follows a preview
-     * @param topics the existing topics that the command names
-     * @param untilConsumed those of them whose messages would be deleted once consumed
-     */
-    public record Effect(
-            long position,
-            List<String> topics,
-            List<String> untilConsumed,
-            long messages,
-            long bytes,
-            Unread unread,
-            Details details) {}
-
-    /**
-     * What else a change of policies does.
-     *
-     * @param deletedIn the topics that lose messages at once
-     * @param refused the topics whose producers are refused afterwards, because of their quota
-     */
-    public record Details(List<LimitChange> limits, List<String> deletedIn, List<String> refused) {
-        public static final Details NONE = new Details(List.of(), List.of(), List.of());
-    }
-
-    /** The effective limits of some topics before and after a change. They may be equal. */
-    public record LimitChange(List<String> topics, String before, String after) {}
 
     PolicyCommands(
             RetentionService.Parts parts,
@@ -82,9 +57,11 @@ public final class PolicyCommands {
         return TopicPolicy.byPattern(settings.report().stored());
     }
 
-    /** Returns a topic's limits, as in {@code age=30d size=unlimited}. Runs on the executor. */
-    public String limitsOf(String topic, GroupSetup.Retention group) {
-        return settings.policies().describe(topic, group);
+    /**
+     * Returns a topic's limits by name, such as {@code 30d} for {@code age}. Runs on the executor.
+     */
+    public Map<String, String> limitsOf(String topic, GroupSetup.Retention group) {
+        return settings.policies().limitsOf(topic, group);
     }
 
     /** Returns the age that a topic's policy promises, or 0 if there is none. */
@@ -92,8 +69,15 @@ public final class PolicyCommands {
         return settings.policies().retentionOf(topic).promisedAgeMs();
     }
 
-    /** Replies with the effect of {@link #set}, or with the refusal that it would meet. */
-    public void preview(List<TopicPolicy> policies, Reply<Effect> reply) {
+    /**
+     * Replies with the effect of {@link #set}, or with the refusal that it would meet.
+     *
+     * @param unseenReaders returns a topic's connected consumer groups whose progress is unknown
+     */
+    public void preview(
+            List<TopicPolicy> policies,
+            Function<TopicSettings, Stream<String>> unseenReaders,
+            Reply<Preview> reply) {
         post(
                 () -> settings.refusalOf(policies, Long.MAX_VALUE),
                 () -> {
@@ -107,7 +91,7 @@ public final class PolicyCommands {
                                         "the sizes of the topics are still being measured; retry"
                                                 + " later"));
                     } else {
-                        reply.done(preview.effect(planner.expiredPosition(now)));
+                        reply.done(preview.result(planner.expiredPosition(now), unseenReaders));
                     }
                 },
                 reply);
@@ -161,14 +145,8 @@ public final class PolicyCommands {
     }
 
     private Effect effect(String name, RetentionPlan purge) {
-        return new Effect(
-                parts.store().appliedPosition(),
-                parts.state().topic(name) == null ? List.of() : List.of(name),
-                List.of(),
-                purge.cuts().messages,
-                purge.cuts().bytes,
-                scanners.removals().count(purge).unread(),
-                Details.NONE);
+        List<String> topics = parts.state().topic(name) == null ? List.of() : List.of(name);
+        return PolicyPreview.effect(parts, scanners, topics, purge);
     }
 
     private void post(

@@ -3,10 +3,11 @@ package io.waystation.broker.group.retention;
 import io.waystation.broker.group.config.TopicPolicies;
 import io.waystation.broker.group.format.Names;
 import io.waystation.broker.group.format.TopicSettings;
-import io.waystation.broker.group.retention.PolicyCommands.Effect;
-import io.waystation.broker.group.retention.PolicyCommands.LimitChange;
 import io.waystation.broker.group.settings.PolicySettings;
 import io.waystation.broker.group.settings.TopicRetention;
+import io.waystation.internal.call.PolicyCalls.Effect;
+import io.waystation.internal.call.PolicyCalls.LimitChange;
+import io.waystation.internal.call.PolicyCalls.Preview;
 import io.waystation.internal.settings.data.TopicPolicy;
 import io.waystation.internal.store.QueueIndex;
 
@@ -15,6 +16,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * Computes the effect of changing some policies together, with the steps that then enforce them.
@@ -56,27 +58,46 @@ final class PolicyPreview {
     }
 
     /** Returns the effect, given how far the group's own limits can delete now. */
-    Effect effect(long groupPositionMax) {
+    Preview result(long groupPositionMax, Function<TopicSettings, Stream<String>> unseenReaders) {
         Cutoffs added =
                 scanners.cutoffs()
                         .of(limits, after, groupPositionMax)
                         .exceeding(scanners.cutoffs().of(limits, before, groupPositionMax));
         RetentionPlan plan = RetentionPlan.ofOperator(scanners.queues().cutOwn(added), "");
         List<String> names = topics.stream().map(TopicSettings::name).sorted().toList();
+        return new Preview(
+                effect(parts, scanners, names, plan),
+                limitChanges(names),
+                topics.stream()
+                        .filter(topic -> deletedBytes(topic, plan.cuts()) > 0)
+                        .map(TopicSettings::name)
+                        .toList(),
+                refused(plan.cuts()),
+                topics.stream()
+                        .filter(topic -> isUntilConsumed(topic.name()))
+                        .flatMap(unseenReaders)
+                        .distinct()
+                        .toList());
+    }
+
+    /** Returns what a plan for some topics deletes. */
+    static Effect effect(
+            RetentionService.Parts parts,
+            Scanners scanners,
+            List<String> topics,
+            RetentionPlan plan) {
+        Unread unread = scanners.removals().count(plan).unread();
         return new Effect(
                 parts.store().appliedPosition(),
-                names,
-                names.stream().filter(this::isUntilConsumed).toList(),
+                topics,
                 plan.cuts().messages,
                 plan.cuts().bytes,
-                scanners.removals().count(plan).unread(),
-                new PolicyCommands.Details(
-                        limitChanges(names),
-                        topics.stream()
-                                .filter(topic -> deletedBytes(topic, plan.cuts()) > 0)
-                                .map(TopicSettings::name)
-                                .toList(),
-                        refused(plan.cuts())));
+                unread.messages(),
+                unread.backlogs().stream()
+                        .map(Unread.Backlog::consumerGroup)
+                        .filter(group -> !group.isEmpty())
+                        .distinct()
+                        .toList());
     }
 
     private boolean isUntilConsumed(String topic) {

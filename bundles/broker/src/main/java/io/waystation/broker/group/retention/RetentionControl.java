@@ -5,6 +5,7 @@ import io.waystation.broker.group.command.Completion;
 import io.waystation.broker.group.command.Reply;
 import io.waystation.broker.group.format.TopicSettings;
 import io.waystation.broker.group.health.DiskUsage;
+import io.waystation.internal.call.RetentionReport;
 import io.waystation.spi.NodeId;
 
 import java.util.Map;
@@ -27,7 +28,7 @@ public final class RetentionControl {
      * Replies with the state of retention, and a preview of what {@link #release} and {@link
      * #resume} would delete.
      */
-    public void status(Reply<RetentionStatus> reply) {
+    public void status(Reply<RetentionReport> reply) {
         dispatcher.post(() -> reply.done(service.status()), reply);
     }
 
@@ -44,7 +45,7 @@ public final class RetentionControl {
     /**
      * Deletes the oldest messages, read or not, until the disk usage is below the alarm threshold.
      *
-     * @param positionMax the {@link RetentionStatus#releasePosition} that {@link #status} returned.
+     * @param positionMax the {@link RetentionReport#releasePosition} that {@link #status} returned.
      *     Nothing after this position is deleted, which makes the command idempotent
      */
     public void release(long positionMax, String user, Completion completion) {

@@ -20,6 +20,7 @@ import io.waystation.broker.group.settings.GroupSettings;
 import io.waystation.broker.group.state.GroupState;
 import io.waystation.broker.group.state.GroupView;
 import io.waystation.broker.group.state.PendingState;
+import io.waystation.internal.call.RetentionReport;
 import io.waystation.internal.store.GroupStore;
 import io.waystation.internal.store.ReclaimStatus;
 import io.waystation.spi.NodeId;
@@ -43,6 +44,7 @@ public final class RetentionService implements GroupFeature {
     private static final long EXPIRY_SCAN_NS = TimeUnit.MINUTES.toNanos(1);
     private static final int TICKS_PER_CHECK = 10;
 
+    private final String group;
     private final Parts parts;
     private final CommandDispatcher dispatcher;
     private final GroupStore store;
@@ -100,6 +102,7 @@ public final class RetentionService implements GroupFeature {
         this.parts = parts;
         this.dispatcher = dispatcher;
         this.settings = settings;
+        group = setup.group().value();
         store = parts.store;
         clock = environment.clock();
         broadcast = new BroadcastTopics(parts.broadcastTopics, store, clock);
@@ -240,20 +243,33 @@ public final class RetentionService implements GroupFeature {
         parts.pipeline.completeAfterCommit(completion);
     }
 
-    RetentionStatus status() {
+    RetentionReport status() {
         RetentionLimits limits = limits();
         long position = Math.max(limits.diskWarning(), store.trimmedPosition());
-        return new RetentionStatus(
+        Unread onRelease = unread.before(Cutoffs.before(position));
+        Unread onResume = isPaused() ? unread.before(cutoffs(limits)) : Unread.NONE;
+        Unread onConfirm = unconfirmed.preview(limits);
+        GroupSetup.Retention rules = settings.rules().retention();
+        ReclaimStatus reclaim = store.reclaimStatus();
+        return new RetentionReport(
+                group,
                 limits.disk().percent(),
                 isPaused() ? clockGuard.checkpoint(0).pauseLeftMs() : 0,
                 unreadDeleted(),
                 position,
                 limits.bytesFreedAt(position),
-                unread.before(Cutoffs.before(position)),
-                isPaused() ? unread.before(cutoffs(limits)) : Unread.NONE,
-                unconfirmed.preview(limits),
-                settings.rules().retention(),
-                store.reclaimStatus());
+                onRelease.messages(),
+                onRelease.describe(),
+                onResume.messages(),
+                onResume.describe(),
+                onConfirm.messages(),
+                onConfirm.describe(),
+                rules.defaultAgeMs() > 0 ? 0 : TimeUnit.MILLISECONDS.toHours(rules.ageMsMax()),
+                TimeUnit.MILLISECONDS.toHours(rules.consumedAgeMs()),
+                rules.bytesMax(),
+                rules.diskPercentMax(),
+                reclaim.pendingBytes(),
+                reclaim.freedBytes());
     }
 
     Unread hiddenBy(TopicSettings topic) {

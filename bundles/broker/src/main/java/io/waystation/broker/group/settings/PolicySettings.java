@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -86,7 +87,14 @@ public final class PolicySettings {
 
     /** Returns a topic's effective limits, as in {@code age=30d size=unlimited quota=10GiB}. */
     public String describe(String topic, GroupSetup.Retention group) {
-        return retentionOf(topic).describe(group, quotaBytes(topic));
+        return limitsOf(topic, group).entrySet().stream()
+                .map(each -> each.getKey() + "=" + each.getValue())
+                .collect(Collectors.joining(" "));
+    }
+
+    /** Returns a topic's limits in force by name, in display order. */
+    public Map<String, String> limitsOf(String topic, GroupSetup.Retention group) {
+        return retentionOf(topic).limits(group, quotaBytes(topic));
     }
 
     /** Returns all data settings, not only the policies. */

@@ -7,6 +7,9 @@ import io.waystation.spi.settings.ValueType;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.LinkedHashMap;
+import java.util.Map;
+
 /**
  * The retention of one topic. Immutable.
  *
@@ -61,22 +64,24 @@ public record TopicRetention(
         return followsGroupAge ? 0 : Math.min(ageMs, consumedAgeMs);
     }
 
-    /** Returns the limits in force, as in {@code age=30d size=unlimited}, with a topic's quota. */
-    String describe(GroupSetup.Retention group, long quotaBytes) {
-        return "age="
-                + format("ms", ageMsIn(group))
-                + " size="
-                + format("bytes", bytes)
-                + (followsGroupSize && group.bytesMax() > 0
-                        ? " groupSize=" + format("bytes", group.bytesMax())
-                        : "")
-                + (followsGroupAge && group.defaultAgeMs() > 0
-                        ? " consumedAge=" + format("ms", Math.max(ageMs, group.defaultAgeMs()))
-                        : "")
-                + (consumedAgeMs == UNLIMITED
-                        ? ""
-                        : " untilConsumed=" + format("ms", consumedAgeMs))
-                + (quotaBytes == 0 ? "" : " quota=" + format("bytes", quotaBytes));
+    /** Returns the limits in force by name and in display order, with a topic's quota. */
+    Map<String, String> limits(GroupSetup.Retention group, long quotaBytes) {
+        Map<String, String> limits = new LinkedHashMap<>();
+        limits.put("age", format("ms", ageMsIn(group)));
+        limits.put("size", format("bytes", bytes));
+        if (followsGroupSize && group.bytesMax() > 0) {
+            limits.put("groupSize", format("bytes", group.bytesMax()));
+        }
+        if (followsGroupAge && group.defaultAgeMs() > 0) {
+            limits.put("consumedAge", format("ms", Math.max(ageMs, group.defaultAgeMs())));
+        }
+        if (consumedAgeMs != UNLIMITED) {
+            limits.put("untilConsumed", format("ms", consumedAgeMs));
+        }
+        if (quotaBytes != 0) {
+            limits.put("quota", format("bytes", quotaBytes));
+        }
+        return limits;
     }
 
     private static String format(String unit, long limit) {

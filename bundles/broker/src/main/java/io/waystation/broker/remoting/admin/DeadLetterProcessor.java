@@ -2,7 +2,6 @@ package io.waystation.broker.remoting.admin;
 
 import io.waystation.broker.group.command.Completion;
 import io.waystation.broker.group.command.CompletionBarrier;
-import io.waystation.broker.group.command.Refusal;
 import io.waystation.broker.group.command.Reply;
 import io.waystation.broker.group.deadletter.DeadLetterLog;
 import io.waystation.broker.group.format.MessageDraft;
@@ -13,20 +12,24 @@ import io.waystation.broker.group.format.TopicSettings;
 import io.waystation.broker.group.produce.SendCommand;
 import io.waystation.broker.group.produce.SendQueue;
 import io.waystation.broker.remoting.BrokerContext;
-import io.waystation.broker.remoting.Refusals;
+import io.waystation.broker.remoting.CallTable;
 import io.waystation.broker.remoting.RetryDraft;
 import io.waystation.broker.remoting.session.Sessions;
+import io.waystation.internal.call.DeadLetterCalls;
+import io.waystation.internal.call.DeadLetterCalls.Count;
+import io.waystation.internal.call.DeadLetterCalls.Outcome;
+import io.waystation.internal.call.DeadLetterCalls.Range;
+import io.waystation.internal.call.DeadLetterCalls.Route;
+import io.waystation.internal.call.None;
 import io.waystation.internal.store.QueueIndex;
-import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.ResponseCode;
 import io.waystation.wire.WireException;
 import io.waystation.wire.body.ConsumerData;
-import io.waystation.wire.body.TextTable;
+import io.waystation.wire.message.Deduplication;
 import io.waystation.wire.message.Priority;
 import io.waystation.wire.message.PropertiesWriter;
 import io.waystation.wire.message.PropertyName;
 import io.waystation.wire.message.StoredMessage;
-import io.waystation.wire.net.RemotingChannel;
 
 import org.jspecify.annotations.Nullable;
 
@@ -36,12 +39,16 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 
 /**
  * Counts and marks dead letters, and redelivers them to their consumer group. Disk reads run on
  * reader threads.
  */
 public final class DeadLetterProcessor {
+
+    /** The consumer group whose offsets mark dead letters as processed. */
+    private static final String READER = Deduplication.EXEMPT_GROUP;
 
     private static final int BATCH_MESSAGES_MAX = 256;
 
@@ -71,37 +78,41 @@ public final class DeadLetterProcessor {
         this.sessions = sessions;
     }
 
-    /** Responds with each group's dead letters, and how many are pending. */
-    public void count(RemotingChannel channel, RemotingCommand request) {
-        String reader = request.requiredText("consumerGroup");
-        context.read(
-                channel,
-                request,
-                () -> {
-                    Map<String, String> table = new HashMap<>();
-                    for (TopicSettings topic : context.view().topics()) {
-                        if (Names.isDeadLetter(topic.name())) {
-                            table.put(
-                                    topic.name().substring(Names.DEAD_LETTER_PREFIX.length()),
-                                    count(topic, reader));
-                        }
-                    }
-                    channel.respond(response(request, table));
-                });
+    public void serve(CallTable calls) {
+        calls.read(DeadLetterCalls.COUNT, _ -> count());
+        calls.read(
+                DeadLetterCalls.PENDING,
+                queue -> new DeadLetterCalls.Pending(new TreeMap<>(pending(marksKey(queue)))));
+        calls.serve(
+                DeadLetterCalls.MARK, (mark, reply) -> reply.read(() -> mark(mark.range(), reply)));
+        calls.read(DeadLetterCalls.PREVIEW, range -> read(range).result());
+        calls.serve(
+                DeadLetterCalls.REDELIVER,
+                (request, reply) -> reply.read(() -> redeliver(request, reply)));
     }
 
-    private String count(TopicSettings topic, String reader) {
+    private DeadLetterCalls.Counts count() {
+        Map<String, Count> counts = new HashMap<>();
+        for (TopicSettings topic : context.view().topics()) {
+            if (Names.isDeadLetter(topic.name())) {
+                counts.put(topic.name().substring(Names.DEAD_LETTER_PREFIX.length()), count(topic));
+            }
+        }
+        return new DeadLetterCalls.Counts(counts);
+    }
+
+    private Count count(TopicSettings topic) {
         long total = 0;
         long pending = 0;
         for (int id : context.view().queues().ids(topic)) {
             QueueIndex queue = context.view().queue(topic, id);
             total += BacklogProcessor.messagesFrom(queue, 0);
             for (Map.Entry<Long, Long> range :
-                    pending(new QueueKey(reader, topic.queue(id))).entrySet()) {
+                    pending(new QueueKey(READER, topic.queue(id))).entrySet()) {
                 pending += range.getValue() - range.getKey();
             }
         }
-        return total + " " + pending;
+        return new Count(total, pending);
     }
 
     private Map<Long, Long> pending(QueueKey key) {
@@ -109,60 +120,20 @@ public final class DeadLetterProcessor {
         return log.processed(context.view(), key).complement(0, end).ranges();
     }
 
-    /** Responds with the exclusive end of each range of pending offsets, by its start. */
-    public void listPending(RemotingChannel channel, RemotingCommand request) {
-        QueueKey key = marksKey(request);
-        context.read(
-                channel,
-                request,
-                () -> {
-                    Map<String, String> table = new HashMap<>();
-                    pending(key).forEach((from, to) -> table.put(from.toString(), to.toString()));
-                    channel.respond(response(request, table));
-                });
-    }
-
-    /** Marks an offset range as processed, and responds after the commit. */
-    public void mark(RemotingChannel channel, RemotingCommand request) {
-        QueueKey key = marksKey(request);
-        long from = request.requiredLong("offset");
-        long to = request.requiredLong("endOffset");
-        if (from < 0 || to <= from || to > context.view().queue(key.queue()).nextOffset()) {
+    private void mark(Range range, Reply<None> reply) {
+        QueueKey key = marksKey(range.queue());
+        if (range.to() > context.view().queue(key.queue()).nextOffset()) {
             throw new WireException(
                     ResponseCode.INVALID_PARAMETER,
-                    "the offset range is empty, or not in the dead-letter queue");
+                    "the offset range is not in the dead-letter queue");
         }
-        context.read(
-                channel,
-                request,
-                () -> {
-                    checkRoom(key, from, to);
-                    log.mark(key, new OffsetRanges().add(from, to), new Marked(channel, request));
-                });
+        checkRoom(key, range.from(), range.to());
+        log.mark(key, new OffsetRanges().add(range.from(), range.to()), reply.with(None.NONE));
     }
 
-    private record Marked(RemotingChannel channel, RemotingCommand request)
-            implements Reply<Boolean> {
-        @Override
-        public void done(Boolean isMarked) {
-            channel.respond(
-                    request.response(ResponseCode.SUCCESS).add("marked", isMarked.booleanValue()));
-        }
-
-        @Override
-        public void refused(Refusal refusal) {
-            channel.respond(Refusals.response(request, refusal));
-        }
-    }
-
-    private QueueKey marksKey(RemotingCommand request) {
-        String reader = request.requiredText("reader");
-        if (!Names.isLegalGroup(reader)) {
-            throw new WireException(ResponseCode.INVALID_PARAMETER, "illegal reader group");
-        }
-        int queueId = request.requiredInt("queueId");
-        String topic = Names.deadLetterTopic(request.requiredText("consumerGroup"));
-        return new QueueKey(reader, context.topicWithQueue(topic, queueId).queue(queueId));
+    private QueueKey marksKey(DeadLetterCalls.Queue queue) {
+        String topic = Names.deadLetterTopic(queue.consumerGroup());
+        return new QueueKey(READER, context.topicWithQueue(topic, queue.id()).queue(queue.id()));
     }
 
     private void checkRoom(QueueKey key, long from, long to) {
@@ -178,44 +149,30 @@ public final class DeadLetterProcessor {
         }
     }
 
-    /**
-     * Redelivers one batch from the start of an offset range, and responds after its commit. If the
-     * request names a reader, each dead letter is marked in the record of its copy.
-     */
-    public void redeliver(RemotingChannel channel, RemotingCommand request) {
-        String group = request.requiredText("consumerGroup");
-        int queueId = request.requiredInt("queueId");
-        long from = request.requiredLong("offset");
-        long to = request.requiredLong("endOffset");
-        if (!Names.isLegalGroup(group) || from < 0 || to <= from) {
-            throw new WireException(
-                    ResponseCode.INVALID_PARAMETER,
-                    "a redelivery needs a valid consumer group and an offset range that is not"
-                            + " empty");
+    /** Redelivers one batch, and marks each dead letter in the record of its copy if asked to. */
+    private void redeliver(DeadLetterCalls.Redeliver request, Reply<DeadLetterCalls.Batch> reply) {
+        Range range = request.range();
+        Batch batch = read(range);
+        QueueKey marks = request.marks() ? marksKey(range.queue()) : null;
+        if (marks != null) {
+            checkRoom(marks, range.from(), batch.next);
         }
-        // Compare the text as the audit filter does, so that no spelling escapes the audit log.
-        boolean isPreview = "true".equals(request.optionalText("preview"));
-        TopicSettings topic = context.topicWithQueue(Names.deadLetterTopic(group), queueId);
-        QueueKey marks = request.has("reader") ? marksKey(request) : null;
-        context.read(
-                channel,
-                request,
-                () -> {
-                    Batch batch = new Batch(group);
-                    batch.read(context.view().queue(topic, queueId), from, to);
-                    if (marks != null) {
-                        checkRoom(marks, from, batch.next);
-                    }
-                    if (isPreview || batch.copies.isEmpty()) {
-                        channel.respond(response(request, batch.result()));
-                    } else {
-                        batch.store(channel, request, marks);
-                    }
-                });
+        if (batch.copies.isEmpty()) {
+            reply.done(batch.result());
+        } else {
+            batch.store(marks, reply.with(batch.result()));
+        }
     }
 
-    private static RemotingCommand response(RemotingCommand request, Map<String, String> table) {
-        return request.response(ResponseCode.SUCCESS).withBody(TextTable.encode(table));
+    private Batch read(Range range) {
+        String group = range.queue().consumerGroup();
+        if (!Names.isLegalGroup(group)) {
+            throw new WireException(
+                    ResponseCode.INVALID_PARAMETER, "a redelivery needs a valid consumer group");
+        }
+        Batch batch = new Batch(group);
+        batch.read(context.view().queue(marksKey(range.queue()).queue()), range.from(), range.to());
+        return batch;
     }
 
     /** The dead letters of one request. Used by one thread at a time. */
@@ -223,7 +180,7 @@ public final class DeadLetterProcessor {
         private final String group;
         private final @Nullable ConsumerData heartbeat;
         private final Map<Target, Share> copies = new LinkedHashMap<>();
-        private final Map<String, Integer> outcomes = new LinkedHashMap<>();
+        private final List<Outcome> outcomes = new ArrayList<>();
         private long next;
 
         Batch(String group) {
@@ -255,15 +212,15 @@ public final class DeadLetterProcessor {
             StoredMessage letter =
                     new StoredMessage().wrap(bytes.put(message.duplicate()).flip(), 0);
             String origin = RedeliveryRoute.origin(letter);
-            RedeliveryRoute route = RedeliveryRoute.of(context.view(), group, heartbeat, letter);
-            outcomes.merge(route + " " + origin, 1, Integer::sum);
-            if (route != RedeliveryRoute.PUSH && route != RedeliveryRoute.POP) {
+            Route route = RedeliveryRoute.of(context.view(), group, heartbeat, letter);
+            outcomes.add(new Outcome(origin, route, 1));
+            if (!route.delivers()) {
                 return;
             }
             PropertiesWriter properties = RetryDraft.properties(letter, false);
             OBSOLETE.forEach(properties::remove);
             String target = Names.retryTopic(group);
-            if (route == RedeliveryRoute.POP) {
+            if (route == Route.POP) {
                 target = Names.popRetryTopicV2(group, origin);
 
                 properties.put(
@@ -287,28 +244,12 @@ public final class DeadLetterProcessor {
                     : Priority.NONE;
         }
 
-        Map<String, String> result() {
-            Map<String, String> table = new LinkedHashMap<>();
-            table.put("next", Long.toString(next));
-            outcomes.forEach((outcome, count) -> table.put(outcome, count.toString()));
-            return table;
+        DeadLetterCalls.Batch result() {
+            return new DeadLetterCalls.Batch(Outcome.sum(outcomes), next);
         }
 
-        void store(RemotingChannel channel, RemotingCommand request, @Nullable QueueKey marks) {
-            Completion stored =
-                    new CompletionBarrier(
-                            copies.size(),
-                            new Completion() {
-                                @Override
-                                public void committed() {
-                                    channel.respond(response(request, result()));
-                                }
-
-                                @Override
-                                public void refused(Refusal refusal) {
-                                    channel.respond(Refusals.response(request, refusal));
-                                }
-                            });
+        void store(@Nullable QueueKey marks, Completion completion) {
+            Completion stored = new CompletionBarrier(copies.size(), completion);
             copies.forEach((target, share) -> {
                 SendCommand send = new OrderedCopies(target.topic, share.drafts, stored);
                 if (marks != null) {

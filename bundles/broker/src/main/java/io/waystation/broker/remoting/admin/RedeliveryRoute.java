@@ -4,6 +4,7 @@ import io.waystation.broker.group.format.Names;
 import io.waystation.broker.group.format.TopicSettings;
 import io.waystation.broker.group.state.GroupView;
 import io.waystation.broker.limits.PropertyLimit;
+import io.waystation.internal.call.DeadLetterCalls.Route;
 import io.waystation.wire.body.ConsumerData;
 import io.waystation.wire.message.PropertyName;
 import io.waystation.wire.message.StoredMessage;
@@ -12,25 +13,9 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.stream.IntStream;
 
-/**
- * How a dead letter reaches its consumer group again, or why it cannot. Responses contain the names
- * of the constants, so they must not change.
- */
-enum RedeliveryRoute {
-    /** Through the group's retry topic, which push consumers read. */
-    PUSH,
-    /** Through the POP retry topic of the group and the original topic. */
-    POP,
-    /** The members are pull consumers that do not read the retry topic. */
-    PULL_CONSUMERS,
-    /** The members broadcast, and so have no retry topic. */
-    BROADCASTING,
-    /** Nothing shows how the group consumes. */
-    UNKNOWN,
-    /** The message does not name the topic that it came from. */
-    NO_ORIGIN,
-    /** The original topic is gone, so nobody can pop from it. */
-    TOPIC_DELETED;
+/** Chooses how a dead letter reaches its consumer group again. Stateless. */
+final class RedeliveryRoute {
+    private RedeliveryRoute() {}
 
     /** Returns the topic that a dead letter came from, or an empty string if that is unknown. */
     static String origin(StoredMessage letter) {
@@ -44,48 +29,50 @@ enum RedeliveryRoute {
      *
      * @param heartbeat null if this broker remembers no member of the group
      */
-    static RedeliveryRoute of(
+    static Route of(
             GroupView view, String group, @Nullable ConsumerData heartbeat, StoredMessage letter) {
         String origin = origin(letter);
         if (origin.isEmpty() && !PropertyLimit.mayLackOptional(letter.propertiesBytes())) {
-            return NO_ORIGIN;
+            return Route.NO_ORIGIN;
         }
         TopicSettings topic = view.topic(origin);
-        RedeliveryRoute route =
+        Route route =
                 heartbeat == null ? byProgress(view, group, topic, letter) : byHeartbeat(heartbeat);
-        if (route != POP || topic != null) {
+        if (route != Route.POP || topic != null) {
             return route;
         }
         // Only POP needs the origin, for which the letter may have had no room.
-        return origin.isEmpty() ? NO_ORIGIN : TOPIC_DELETED;
+        return origin.isEmpty() ? Route.NO_ORIGIN : Route.TOPIC_DELETED;
     }
 
-    private static RedeliveryRoute byHeartbeat(ConsumerData heartbeat) {
+    private static Route byHeartbeat(ConsumerData heartbeat) {
         if (heartbeat.consumeType().equals("CONSUME_POP")) {
-            return POP;
+            return Route.POP;
         }
         String retries = Names.retryTopic(heartbeat.groupName());
         if (heartbeat.subscriptions().stream().anyMatch(each -> each.topic().equals(retries))) {
-            return PUSH;
+            return Route.PUSH;
         }
         if (heartbeat.messageModel().equals("BROADCASTING")) {
-            return BROADCASTING;
+            return Route.BROADCASTING;
         }
-        return heartbeat.consumeType().equals("CONSUME_PASSIVELY") ? PUSH : PULL_CONSUMERS;
+        return heartbeat.consumeType().equals("CONSUME_PASSIVELY")
+                ? Route.PUSH
+                : Route.PULL_CONSUMERS;
     }
 
-    private static RedeliveryRoute byProgress(
+    private static Route byProgress(
             GroupView view, String group, @Nullable TopicSettings topic, StoredMessage letter) {
         if (topic != null
                 && IntStream.range(0, topic.readQueues())
                         .anyMatch(id -> view.hasPopPosition(group, topic.queue(id)))) {
-            return POP;
+            return Route.POP;
         }
         TopicSettings retries = view.topic(Names.retryTopic(group));
         if (retries != null && view.offset(group, retries.queue(0)) >= 0) {
-            return PUSH;
+            return Route.PUSH;
         }
         // An offset reset erases the POP positions.
-        return letter.property(PropertyName.FIRST_POP_TIME) == null ? UNKNOWN : POP;
+        return letter.property(PropertyName.FIRST_POP_TIME) == null ? Route.UNKNOWN : Route.POP;
     }
 }

@@ -1,91 +1,73 @@
 package io.waystation.broker.remoting.admin;
 
-import io.waystation.broker.group.command.Refusal;
-import io.waystation.broker.group.command.Reply;
 import io.waystation.broker.group.format.Deletion;
 import io.waystation.broker.group.storage.StorageGuard;
 import io.waystation.broker.group.undelete.UndeleteCommands;
 import io.waystation.broker.remoting.BrokerContext;
+import io.waystation.broker.remoting.CallTable;
 import io.waystation.broker.remoting.Refusals;
+import io.waystation.broker.remoting.Responder;
+import io.waystation.internal.call.DeletedObject;
+import io.waystation.internal.call.DeletionCalls;
+import io.waystation.internal.call.DeletionCalls.Deletions;
+import io.waystation.internal.call.None;
 import io.waystation.internal.store.QueueIndex;
-import io.waystation.wire.RemotingCommand;
-import io.waystation.wire.ResponseCode;
-import io.waystation.wire.body.TextTable;
-import io.waystation.wire.net.RemotingChannel;
 
-import java.util.HashMap;
-import java.util.LinkedHashMap;
-import java.util.Map;
+import java.util.ArrayList;
+import java.util.List;
 
-/**
- * Handles {@link WaystationRequestCode#LIST_DELETED} and {@link WaystationRequestCode#UNDELETE}.
- * Thread-safe.
- */
+/** Serves the {@link DeletionCalls}. Thread-safe. */
 public record UndeleteProcessor(
         BrokerContext context, UndeleteCommands commands, StorageGuard storage) {
-
-    public void undelete(RemotingChannel channel, RemotingCommand request) {
-        commands.undelete(request.requiredLong("position"), Refusals.responder(channel, request));
+    public void serve(CallTable calls) {
+        calls.serve(
+                DeletionCalls.LIST,
+                (_, reply) -> commands.list(reply.after(listing -> list(listing, reply))));
+        calls.serve(DeletionCalls.UNDELETE, this::undelete);
     }
 
-    public void list(RemotingChannel channel, RemotingCommand request) {
-        commands.list(
-                new Reply<>() {
-                    @Override
-                    public void done(UndeleteCommands.Listing listing) {
-                        // This runs on the group's executor, which owns these counts.
-                        Map<Long, Long> pending = new HashMap<>();
-                        listing.items().stream()
-                                .map(UndeleteCommands.Item::deletion)
-                                .filter(each -> each.subject() instanceof Deletion.OfTopic)
-                                .forEach(each ->
-                                        pending.put(
-                                                each.id(),
-                                                storage.pendingWithoutTopic(
-                                                        each.subject().name())));
-                        context.read(
-                                channel,
-                                request,
-                                () ->
-                                        channel.respond(
-                                                request.response(ResponseCode.SUCCESS)
-                                                        .withBody(encode(listing, pending))));
-                    }
-
-                    @Override
-                    public void refused(Refusal refusal) {
-                        channel.respond(Refusals.response(request, refusal));
-                    }
-                });
+    private void undelete(DeletionCalls.Undelete request, Responder<None> reply) {
+        if (context.options().topology().isDraining()) {
+            throw Refusals.draining(context.group());
+        }
+        commands.undelete(request.position(), reply.with(None.NONE));
     }
 
-    private byte[] encode(UndeleteCommands.Listing listing, Map<Long, Long> pending) {
-        Map<String, String> table = new LinkedHashMap<>();
-        table.put("windowMs", Long.toString(listing.windowMs()));
-        listing.items()
-                .forEach(item ->
-                        table.put(
-                                Long.toString(item.deletion().id()),
-                                describe(item, pending.getOrDefault(item.deletion().id(), 0L))));
-        return TextTable.encode(table);
+    /** Runs on the group's executor, which owns the counts of pending messages. */
+    private void list(UndeleteCommands.Listing listing, Responder<Deletions> reply) {
+        List<Long> pending = listing.items().stream().map(this::pending).toList();
+        reply.read(() -> {
+            List<DeletedObject> objects = new ArrayList<>();
+            for (int i = 0; i < pending.size(); i++) {
+                objects.add(describe(listing.items().get(i), pending.get(i)));
+            }
+            reply.done(new Deletions(listing.windowMs(), objects));
+        });
     }
 
-    private String describe(UndeleteCommands.Item item, long pending) {
+    private long pending(UndeleteCommands.Item item) {
+        return item.deletion().subject() instanceof Deletion.OfTopic topic
+                ? storage.pendingWithoutTopic(topic.name())
+                : 0;
+    }
+
+    private DeletedObject describe(UndeleteCommands.Item item, long pending) {
         Deletion deletion = item.deletion();
         String name = deletion.subject().name();
         boolean isTopic = deletion.subject() instanceof Deletion.OfTopic;
-        return String.join(
-                " ",
-                isTopic ? "TOPIC" : "GROUP",
+        return new DeletedObject(
+                DeletedObject.id(context.group(), deletion.id()),
+                isTopic ? DeletedObject.Kind.TOPIC : DeletedObject.Kind.GROUP,
                 name,
-                Long.toString(deletion.timeMs()),
-                Long.toString(deletion.timeMs() + Deletion.WINDOW_MS),
-                Long.toString(messages(deletion.subject()) + pending),
-                Boolean.toString(
-                        isTopic
-                                ? context.view().topic(name) != null
-                                : context.view().group(name) != null),
-                Boolean.toString(deletion.phase() == Deletion.Phase.RESTORING),
+                deletion.phase() == Deletion.Phase.RESTORING
+                        ? DeletedObject.State.RESTORING
+                        : DeletedObject.State.DELETED,
+                deletion.timeMs(),
+                deletion.timeMs() + Deletion.WINDOW_MS,
+                messages(deletion.subject()) + pending,
+                isTopic ? context.view().topic(name) != null : context.view().group(name) != null,
+                List.of(context.group()),
+                "",
                 item.problem());
     }
 

@@ -48,7 +48,7 @@ final class DeadLetterLogTest extends PopFixture {
         assertEquals("0000000000000007" + range, HEX.formatHex(out.array()));
 
         sendToOneQueue("0", "1");
-        assertEquals("marked true", mark(1));
+        assertEquals("marking done", mark(1));
         assertEquals(
                 range,
                 HEX.formatHex(
@@ -84,7 +84,7 @@ final class DeadLetterLogTest extends PopFixture {
                 .mark(
                         new QueueKey("g", queue()),
                         new OffsetRanges().add(offset, offset + 1),
-                        group.reply("marked"));
+                        group.completion("marking"));
         group.executor.run();
         return group.drainEvents().getLast();
     }

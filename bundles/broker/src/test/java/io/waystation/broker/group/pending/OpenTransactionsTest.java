@@ -11,14 +11,13 @@ import io.waystation.broker.group.format.KeyHash;
 import io.waystation.broker.group.format.MessageDraft;
 import io.waystation.broker.group.pending.OpenTransactions.Decision;
 import io.waystation.broker.group.pending.OpenTransactions.Page;
-import io.waystation.broker.group.pending.OpenTransactions.Selection;
-import io.waystation.broker.group.pending.OpenTransactions.State;
 import io.waystation.broker.group.state.PendingState;
 import io.waystation.broker.memory.MemoryGroupStore;
+import io.waystation.internal.call.TransactionCalls.Selection;
+import io.waystation.internal.call.TransactionCalls.State;
 import io.waystation.wire.message.StoredMessage;
 import io.waystation.wire.message.SysFlag;
 
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 import java.util.ArrayList;
@@ -145,9 +144,9 @@ final class OpenTransactionsTest {
         half("P", "a");
         half("gone", "b");
         group.advanceMs(HOUR_MS - 1_000);
-        assertEquals(0, run(null, SET_ASIDE, Decision.LIST));
+        assertEquals(0, run("", SET_ASIDE, Decision.LIST));
         group.advanceMs(32_000);
-        assertEquals(2, run(null, SET_ASIDE, Decision.LIST));
+        assertEquals(2, run("", SET_ASIDE, Decision.LIST));
     }
 
     @Test
@@ -225,7 +224,7 @@ final class OpenTransactionsTest {
     }
 
     /** Runs all steps, and returns the number of transactions that they have found. */
-    private int run(@Nullable String producerGroup, Set<State> states, Decision decision) {
+    private int run(String producerGroup, Set<State> states, Decision decision) {
         int count = 0;
         for (long from = 0; from != PendingState.END; ) {
             Page page = step(new Selection(producerGroup, states, from, Long.MAX_VALUE), decision);

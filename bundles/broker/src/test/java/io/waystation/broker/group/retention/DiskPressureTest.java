@@ -11,6 +11,7 @@ import io.waystation.broker.group.format.TopicSettings;
 import io.waystation.broker.group.health.DiskUsage;
 import io.waystation.broker.group.pop.PopProbe;
 import io.waystation.broker.memory.MemoryGroupStore;
+import io.waystation.internal.call.RetentionReport;
 import io.waystation.spi.NodeId;
 import io.waystation.spi.alarm.AlarmSubject;
 import io.waystation.spi.alarm.AlarmSubject.Kind;
@@ -218,18 +219,18 @@ final class DiskPressureTest extends RetentionFixture {
         consume("a", "T", 10);
         consume("b", "T", 20);
         fillTo(82);
-        RetentionStatus preview = status();
+        RetentionReport preview = status();
         assertTrue(preview.releaseBytes() >= DISK_BYTES / 50, preview::toString);
 
         fillTo(90);
         release(preview.releasePosition());
         release(preview.releasePosition());
-        assertEquals(590 - preview.onRelease().messages(), remaining("T"));
+        assertEquals(590 - preview.releaseUnread(), remaining("T"));
         restart(group.store.withLogOnly());
-        assertEquals(preview.onRelease().messages(), status().unreadDeleted());
+        assertEquals(preview.releaseUnread(), status().unreadDeleted());
 
         release(Long.MAX_VALUE);
-        assertEquals(590 - preview.onRelease().messages(), remaining("T"), "the disk has room");
+        assertEquals(590 - preview.releaseUnread(), remaining("T"), "the disk has room");
     }
 
     @Test
@@ -360,7 +361,7 @@ final class DiskPressureTest extends RetentionFixture {
         group.executor.run();
     }
 
-    private RetentionStatus status() {
+    private RetentionReport status() {
         return group.result(group.engine.retention()::status);
     }
 

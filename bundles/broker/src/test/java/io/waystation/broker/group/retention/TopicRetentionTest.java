@@ -12,6 +12,9 @@ import io.waystation.broker.group.format.ReclaimEntry;
 import io.waystation.broker.group.format.TopicSettings;
 import io.waystation.broker.group.pop.PopProbe;
 import io.waystation.broker.memory.MemoryGroupStore;
+import io.waystation.internal.call.PolicyCalls.Effect;
+import io.waystation.internal.call.PolicyCalls.LimitChange;
+import io.waystation.internal.call.PolicyCalls.Preview;
 import io.waystation.internal.settings.data.TopicPolicy;
 import io.waystation.spi.alarm.ReplicaAlarm;
 
@@ -211,11 +214,10 @@ final class TopicRetentionTest extends RetentionFixture {
         consume("g", "T", 4);
         group.advanceMs(10 * MINUTE_MS);
         send(1, "T");
-        PolicyCommands.Effect effect =
-                effect(reply ->
-                        commands().preview(List.of(TopicPolicy.parse("T*", "age=5min")), reply));
+        Effect effect = preview(List.of(TopicPolicy.parse("T*", "age=5min"))).effect();
         assertEquals(10, effect.messages());
-        assertEquals("6 in topic T (consumer group g)", effect.unread().describe());
+        assertEquals(6, effect.unread());
+        assertEquals(List.of("g"), effect.unreadBy());
         assertEquals(List.of(11), after(1, "T"));
         group.setPolicy("T*", "age=5min");
         assertEquals(List.of(1, 10), after(1, "T", "other"));
@@ -227,19 +229,19 @@ final class TopicRetentionTest extends RetentionFixture {
         group.advanceMs(15 * MINUTE_MS);
         List<TopicPolicy> both =
                 List.of(TopicPolicy.parse("*", "age=10min"), TopicPolicy.parse("pay*", "age=30d"));
-        PolicyCommands.Effect effect = effect(reply -> commands().preview(both, reply));
-        assertEquals(List.of("T"), effect.details().deletedIn());
+        Preview preview = preview(both);
+        assertEquals(List.of("T"), preview.deletedIn());
         assertEquals(
                 List.of(
-                        new PolicyCommands.LimitChange(
+                        new LimitChange(
                                 List.of("T"),
                                 "age=20min size=unlimited",
                                 "age=10min size=unlimited"),
-                        new PolicyCommands.LimitChange(
+                        new LimitChange(
                                 List.of("payments"),
                                 "age=20min size=unlimited",
                                 "age=30d size=unlimited")),
-                effect.details().limits());
+                preview.limits());
 
         commands().set(both, group.environment.wallMs(), "ann", group.completion(""));
         assertEquals(List.of(10, 0), after(1, "payments", "T"));
@@ -249,9 +251,9 @@ final class TopicRetentionTest extends RetentionFixture {
     void aPurgeStopsAtItsPreviewAndPopContinuesAfterIt() {
         send(5, "other", "T");
         assertEquals(2, pop(2).receipts().size());
-        PolicyCommands.Effect preview = effect(reply -> commands().previewPurge("T", reply));
+        Effect preview = effect(reply -> commands().previewPurge("T", reply));
         send(1, "T");
-        assertEquals(5, preview.unread().messages());
+        assertEquals(5, preview.unread());
         assertEquals(
                 5,
                 effect(reply -> commands().purge("T", preview.position(), "ann", reply))
@@ -286,7 +288,11 @@ final class TopicRetentionTest extends RetentionFixture {
         return group.engine.retention().policies();
     }
 
-    private PolicyCommands.Effect effect(Consumer<Reply<PolicyCommands.Effect>> command) {
+    private Preview preview(List<TopicPolicy> policies) {
+        return group.result(reply -> commands().preview(policies, _ -> Stream.of(), reply));
+    }
+
+    private Effect effect(Consumer<Reply<Effect>> command) {
         return group.result(command);
     }
 

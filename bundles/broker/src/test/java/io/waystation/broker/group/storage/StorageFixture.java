@@ -62,9 +62,7 @@ abstract class StorageFixture {
     }
 
     StorageStatus status(String namePart, int limit) {
-        StorageStatus status =
-                group.result(reply -> group.engine.storage().status(namePart, limit, reply));
-        return StorageStatus.decode(status.encode());
+        return group.result(reply -> group.engine.storage().status(namePart, limit, reply));
     }
 
     Holding holding(String topic) {

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import io.waystation.broker.group.GroupFixture;
 import io.waystation.broker.group.format.MessageDraft;
 import io.waystation.broker.group.format.TopicSettings;
-import io.waystation.broker.group.retention.PolicyCommands;
+import io.waystation.internal.call.PolicyCalls;
 import io.waystation.internal.settings.data.TopicPolicy;
 import io.waystation.internal.status.Holding;
 
@@ -17,6 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 final class TopicQuotasTest extends StorageFixture {
     private static final String TEN_MESSAGES = "quota=97KiB";
@@ -177,13 +178,16 @@ final class TopicQuotasTest extends StorageFixture {
     void aPreviewNamesTheTopicsThatAQuotaWouldRefuse() {
         store("large", 12);
         store("little", 2);
-        PolicyCommands.Effect effect =
+        PolicyCalls.Preview preview =
                 group.result(reply ->
                         group.engine
                                 .retention()
                                 .policies()
-                                .preview(List.of(TopicPolicy.parse("l*", TEN_MESSAGES)), reply));
-        assertEquals(List.of("large"), effect.details().refused());
+                                .preview(
+                                        List.of(TopicPolicy.parse("l*", TEN_MESSAGES)),
+                                        _ -> Stream.of(),
+                                        reply));
+        assertEquals(List.of("large"), preview.refused());
     }
 
     @Test

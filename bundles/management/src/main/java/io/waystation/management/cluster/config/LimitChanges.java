@@ -1,9 +1,9 @@
 package io.waystation.management.cluster.config;
 
-import io.waystation.client.GroupTopics;
 import io.waystation.client.LossConsent;
 import io.waystation.client.UnreadMessages;
 import io.waystation.client.WaystationException;
+import io.waystation.internal.call.RetentionCalls;
 import io.waystation.management.ClientErrors;
 import io.waystation.management.core.connect.Cluster;
 import io.waystation.spi.text.Text;
@@ -77,16 +77,13 @@ public final class LimitChanges {
 
     private UnreadMessages unread(String group) {
         try {
-            GroupTopics host = cluster.admin().topicsOf(group);
-            Map<String, String> preview =
-                    cluster.admin()
-                            .controlRetention(
-                                    host.master(),
-                                    "previewLimits",
-                                    optionsByGroup.getOrDefault(group, settings));
-            return UnreadMessages.of(
-                    group + ": " + preview.get("backlogs"),
-                    Long.parseLong(preview.getOrDefault("unread", "-1")));
+            RetentionCalls.Loss loss =
+                    cluster.callMaster(
+                            group,
+                            RetentionCalls.PREVIEW_LIMITS,
+                            new RetentionCalls.Limits(
+                                    optionsByGroup.getOrDefault(group, settings)));
+            return UnreadMessages.of(group + ": " + loss.backlogs(), loss.messages());
         } catch (WaystationException e) {
             // The group has no master, or one that does not know the request.
             return UnreadMessages.of(group, -1);

@@ -3,6 +3,7 @@ package io.waystation.management.core.connect;
 import io.waystation.client.Admin;
 import io.waystation.client.ClientOptions;
 import io.waystation.client.GroupCalls;
+import io.waystation.client.GroupOutcomes;
 import io.waystation.client.GroupTopics;
 import io.waystation.client.Producer;
 import io.waystation.client.ProducerOptions;
@@ -170,6 +171,25 @@ public final class Cluster implements AutoCloseable {
         return brokerGroups().query(group -> call(group.master(), call, request));
     }
 
+    /** Sends a read to all masters at once, and records the unknown groups as omitted. */
+    public <Q extends Record, R extends Record> GroupOutcomes<R> callAll(
+            BrokerCall<Q, R> call, Q request) {
+        GroupOutcomes<R> outcomes =
+                brokerGroups().callAll(group -> call(group.master(), call, request));
+        outcomes.failures().keySet().forEach(Omissions::add);
+        return outcomes;
+    }
+
+    /**
+     * Sends a read on which a change depends to all masters at once, and waits through elections.
+     *
+     * @throws WaystationException ({@code UNAVAILABLE}) if a broker group stays unknown
+     */
+    public <Q extends Record, R extends Record> SortedMap<String, R> requireAll(
+            BrokerCall<Q, R> call, Q request) {
+        return brokerGroups().awaitAll(group -> call(group.master(), call, request)).complete();
+    }
+
     /** Reads the status of the replica at an address, also during a rolling upgrade. */
     public BrokerStatus status(String address) {
         try {
@@ -192,8 +212,13 @@ public final class Cluster implements AutoCloseable {
      * has. Returns the masters that respond, and records the other groups as omitted.
      */
     public SortedMap<String, GroupTopics> awaitMasters() {
+        return awaitKnown(GroupTopics::responding);
+    }
+
+    /** Like {@link #awaitMasters}, but returns the responses to an idempotent request. */
+    public <R> SortedMap<String, R> awaitKnown(Function<GroupTopics, R> request) {
         GroupCalls groups = brokerGroups();
-        return groups.known(groups.awaitAll(GroupTopics::responding));
+        return groups.known(groups.awaitAll(request));
     }
 
     /** Returns the broker groups that have no master or whose master does not respond, sorted. */

@@ -102,7 +102,7 @@ public final class BulkResend {
                         Messages.RESEND_MESSAGE,
                         new Change(Names.dlqTopic(group), "", "all pending dead letters"),
                         () -> {
-                            cluster.brokerGroups().requireAll();
+                            marks.requireAll();
                             return resend(
                                     marks.pending(), message -> true, marks::markOnce, progress);
                         });

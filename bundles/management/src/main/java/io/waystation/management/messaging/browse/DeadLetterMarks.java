@@ -1,9 +1,12 @@
 package io.waystation.management.messaging.browse;
 
 import io.waystation.client.Failure;
-import io.waystation.client.GroupTopics;
 import io.waystation.client.Puller;
 import io.waystation.client.WaystationException;
+import io.waystation.internal.call.DeadLetterCalls;
+import io.waystation.internal.call.DeadLetterCalls.Queue;
+import io.waystation.internal.call.DeadLetterCalls.Range;
+import io.waystation.internal.call.None;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.core.connect.Cluster;
@@ -40,7 +43,11 @@ record DeadLetterMarks(Cluster cluster, String group) {
 
     private Map<Long, Long> pendingOffsets(MessageQueue queue) {
         try {
-            return master(queue).pendingDeadLetters(Cluster.CONSOLE_GROUP, group, queue.queueId());
+            return cluster.callMaster(
+                            queue.brokerName(),
+                            DeadLetterCalls.PENDING,
+                            new Queue(group, queue.queueId()))
+                    .ranges();
         } catch (WaystationException e) {
             if (e.failure() != Failure.UNAVAILABLE) {
                 throw e;
@@ -75,12 +82,16 @@ record DeadLetterMarks(Cluster cluster, String group) {
                 queues().stream().map(queue -> new QueueRange(queue, 0, Long.MAX_VALUE)).toList());
     }
 
-    /** Marks a range. Returns false if the master can mark only the oldest pending dead letters. */
-    boolean mark(QueueRange range) {
-        MessageQueue queue = range.queue();
-        return master(queue)
-                .markDeadLetters(
-                        Cluster.CONSOLE_GROUP, group, queue.queueId(), range.from(), range.to());
+    /** Fails unless every broker group can report its marks, so that none is taken as pending. */
+    void requireAll() {
+        cluster.requireAll(DeadLetterCalls.COUNT, None.NONE);
+    }
+
+    void mark(QueueRange range) {
+        cluster.callMaster(
+                range.queue().brokerName(),
+                DeadLetterCalls.MARK,
+                new DeadLetterCalls.Mark(offsets(range)));
     }
 
     /** Marks a range, and fails if another run has already done that. */
@@ -96,8 +107,8 @@ record DeadLetterMarks(Cluster cluster, String group) {
                 "DEAD_LETTERS_IN_USE", "Another user is processing the same dead letters");
     }
 
-    GroupTopics master(MessageQueue queue) {
-        return cluster.admin().topicsOf(queue.brokerName());
+    Range offsets(QueueRange range) {
+        return new Range(new Queue(group, range.queue().queueId()), range.from(), range.to());
     }
 
     private Puller puller() {

@@ -1,15 +1,17 @@
 package io.waystation.management.messaging.browse;
 
-import io.waystation.client.GroupTopics;
 import io.waystation.client.LossConsent;
 import io.waystation.client.UnreadMessages;
+import io.waystation.internal.call.DeadLetterCalls;
+import io.waystation.internal.call.DeadLetterCalls.Count;
+import io.waystation.internal.call.DeadLetterCalls.Counts;
+import io.waystation.internal.call.None;
 import io.waystation.management.Action;
 import io.waystation.management.ActionContext;
 import io.waystation.management.Change;
 import io.waystation.management.Default;
 import io.waystation.management.Endpoint;
 import io.waystation.management.ManagementException;
-import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.Resource;
 import io.waystation.management.Role;
 import io.waystation.management.core.connect.Cluster;
@@ -61,24 +63,27 @@ public final class DeadLetters {
     }
 
     private List<GroupCount> countAll() {
-        Tracked<Map<String, Map<String, String>>> tables =
-                Omissions.track(() -> cluster.brokerGroups().query(DeadLetters::count));
-        Map<String, GroupCount> counts = new TreeMap<>();
-        for (Map<String, String> table : tables.value().values()) {
-            table.forEach((group, text) ->
-                    counts.merge(group, parse(group, text, tables.isComplete()), DeadLetters::sum));
+        Tracked<Map<String, Counts>> known =
+                Omissions.track(() -> cluster.query(DeadLetterCalls.COUNT, None.NONE));
+        Map<String, Count> sums = new TreeMap<>();
+        for (Counts counts : known.value().values()) {
+            counts.byGroup().forEach((group, count) -> sums.merge(group, count, Count::plus));
         }
-        return counts.values().stream().filter(count -> count.total() > 0).toList();
-    }
-
-    private static Map<String, String> count(GroupTopics master) {
-        return master.countDeadLetters(Cluster.CONSOLE_GROUP);
+        return sums.entrySet().stream()
+                .filter(each -> each.getValue().total() > 0)
+                .map(each ->
+                        new GroupCount(
+                                each.getKey(),
+                                each.getValue().total(),
+                                each.getValue().pending(),
+                                known.isComplete()))
+                .toList();
     }
 
     private RedeliveryRun prepare(String group, DeadLetterSelection selection) {
         DeadLetterMarks marks = marks(group, selection);
         if (selection.all()) {
-            cluster.brokerGroups().requireAll();
+            marks.requireAll();
         }
         return new RedeliveryRun(marks, selection);
     }
@@ -92,17 +97,6 @@ public final class DeadLetters {
             throw ManagementException.notFound("group", group);
         }
         return new DeadLetterMarks(cluster, group);
-    }
-
-    private static GroupCount parse(String group, String text, boolean isComplete) {
-        String[] numbers = text.split(" ", -1);
-        return new GroupCount(
-                group, Long.parseLong(numbers[0]), Long.parseLong(numbers[1]), isComplete);
-    }
-
-    private static GroupCount sum(GroupCount one, GroupCount other) {
-        return new GroupCount(
-                one.group, one.total + other.total, one.pending + other.pending, one.isComplete);
     }
 
     /** Returns what {@link #redeliver} would do now. */
@@ -165,11 +159,8 @@ public final class DeadLetters {
         Discard result = new Discard(marks.count(pending));
         LossConsent.of(isPreview || acceptLoss)
                 .require(() -> UnreadMessages.of(Names.dlqTopic(group), result.discarded()));
-        if (!isPreview && !pending.stream().allMatch(marks::mark)) {
-            throw Reason.CONFLICT.because(
-                    "DEAD_LETTERS_OLDEST_ONLY",
-                    "Until the upgrade of every site is finalized, only the oldest pending dead"
-                            + " letters can be discarded");
+        if (!isPreview) {
+            pending.forEach(marks::mark);
         }
         return result;
     }

@@ -1,5 +1,6 @@
 package io.waystation.management.messaging.browse;
 
+import io.waystation.internal.call.DeadLetterCalls.Outcome;
 import io.waystation.spi.text.Text;
 
 import java.util.List;
@@ -15,31 +16,6 @@ import java.util.List;
  * @param obstacle why the group cannot receive them; empty if it can
  */
 public record Redelivery(long selected, long repeated, List<Outcome> outcomes, Text obstacle) {
-
-    /** How a dead letter reaches its group, or why it does not. Later releases may add routes. */
-    public enum Route {
-        /** Through the retry topic, which push consumers read. */
-        PUSH,
-        /** Through a POP retry topic, which POP and gRPC consumers read. */
-        POP,
-        /** Not at all: the members are pull consumers that do not read the retry topic. */
-        PULL_CONSUMERS,
-        /** Not at all: the members broadcast. */
-        BROADCASTING,
-        /** Not at all: no member is known, and nothing else shows how the group consumes. */
-        UNKNOWN,
-        /** Skipped: the message does not name its original topic. */
-        NO_ORIGIN,
-        /** Skipped: the group uses POP, and the original topic no longer exists. */
-        TOPIC_DELETED;
-
-        public boolean delivers() {
-            return this == PUSH || this == POP;
-        }
-    }
-
-    /** The number of dead letters from one original topic that take one route. */
-    public record Outcome(String topic, Route route, long messages) {}
 
     /** Returns the number of dead letters that the outcomes cover. */
     public long examined() {

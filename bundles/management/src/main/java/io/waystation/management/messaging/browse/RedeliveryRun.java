@@ -1,22 +1,20 @@
 package io.waystation.management.messaging.browse;
 
-import io.waystation.client.GroupTopics;
 import io.waystation.client.WaystationException;
+import io.waystation.internal.call.DeadLetterCalls;
+import io.waystation.internal.call.DeadLetterCalls.Batch;
+import io.waystation.internal.call.DeadLetterCalls.Outcome;
+import io.waystation.internal.call.DeadLetterCalls.Range;
+import io.waystation.internal.call.DeadLetterCalls.Redeliver;
 import io.waystation.management.ClientErrors;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
-import io.waystation.management.core.connect.Cluster;
 import io.waystation.spi.text.Text;
 import io.waystation.wire.ResponseCode;
-import io.waystation.wire.body.MessageQueue;
 import io.waystation.wire.message.Names;
 
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
-import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * One redelivery or its preview, in batches that the masters copy. Not thread-safe; calls block.
@@ -32,9 +30,7 @@ final class RedeliveryRun {
     private final List<QueueRange> ranges;
     private final long selected;
     private final long repeated;
-
-    /** The numbers of messages, by route and original topic as the masters name them. */
-    private final Map<String, Long> counts = new TreeMap<>();
+    private List<Outcome> outcomes = List.of();
 
     RedeliveryRun(DeadLetterMarks marks, DeadLetterSelection selection) {
         this.marks = marks;
@@ -102,33 +98,26 @@ final class RedeliveryRun {
 
     /** Has the master process the start of a range, and returns the offset at which to continue. */
     private long copyBatch(QueueRange range, boolean isPreview) {
-        MessageQueue queue = range.queue();
-        GroupTopics master = marks.master(queue);
-        Map<String, String> response =
-                new HashMap<>(
-                        isPreview || selection.again()
-                                ? master.redeliver(
-                                        group, queue.queueId(), range.from(), range.to(), isPreview)
-                                : master.redeliverOnce(
-                                        Cluster.CONSOLE_GROUP,
-                                        group,
-                                        queue.queueId(),
-                                        range.from(),
-                                        range.to()));
-        long next = Long.parseLong(Objects.requireNonNull(response.remove("next")));
-        response.forEach((outcome, count) -> counts.merge(outcome, Long.valueOf(count), Long::sum));
-        return next;
+        String brokerGroup = range.queue().brokerName();
+        Range offsets = marks.offsets(range);
+        Batch batch =
+                isPreview
+                        ? marks.cluster().callMaster(brokerGroup, DeadLetterCalls.PREVIEW, offsets)
+                        : marks.cluster()
+                                .callMaster(
+                                        brokerGroup,
+                                        DeadLetterCalls.REDELIVER,
+                                        new Redeliver(offsets, !selection.again()));
+        outcomes =
+                Outcome.sum(Stream.concat(outcomes.stream(), batch.outcomes().stream()).toList());
+        return batch.next();
     }
 
     private Redelivery result() {
-        List<Redelivery.Outcome> outcomes = new ArrayList<>();
         Text obstacle = Text.EMPTY;
-        for (Map.Entry<String, Long> count : counts.entrySet()) {
-            String[] words = count.getKey().split(" ", 2);
-            Redelivery.Route route = Redelivery.Route.valueOf(words[0]);
-            outcomes.add(new Redelivery.Outcome(words[1], route, count.getValue()));
+        for (Outcome outcome : outcomes) {
             obstacle =
-                    switch (route) {
+                    switch (outcome.route()) {
                         case PULL_CONSUMERS ->
                                 Text.of(
                                         "REDELIVERY_PULL_CONSUMERS",

@@ -1,6 +1,13 @@
 package io.waystation.management.messaging.retention;
 
+import io.waystation.client.GroupTopics;
 import io.waystation.client.WaystationException;
+import io.waystation.internal.call.TransactionCalls;
+import io.waystation.internal.call.TransactionCalls.End;
+import io.waystation.internal.call.TransactionCalls.OpenTransaction;
+import io.waystation.internal.call.TransactionCalls.Page;
+import io.waystation.internal.call.TransactionCalls.Selection;
+import io.waystation.internal.call.TransactionCalls.State;
 import io.waystation.management.Action;
 import io.waystation.management.ActionContext;
 import io.waystation.management.Change;
@@ -12,17 +19,15 @@ import io.waystation.management.Rejection;
 import io.waystation.management.Resource;
 import io.waystation.management.Role;
 import io.waystation.management.core.connect.Cluster;
-import io.waystation.management.core.connect.GroupReader;
-import io.waystation.management.core.connect.Omissions;
 import io.waystation.management.messaging.Messages;
 
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -37,34 +42,15 @@ public final class OpenTransactions {
     public static final Action DISCARD_TRANSACTIONS =
             Action.of("DISCARD_TRANSACTIONS", Role.OPERATOR);
 
-    /** The most open, and the most set-aside, transactions that are listed for a broker group. */
-    private static final int LISTED_MAX = 100;
-
     private static final int LISTING_STEPS_MAX = 200;
-    private static final long END = -1;
-    private static final List<String> ANY_STATE = List.of("SET_ASIDE", "OPEN,OVERDUE");
-    private static final List<String> ALARMED = List.of("SET_ASIDE", "OVERDUE");
+    private static final List<Set<State>> ANY_STATE =
+            List.of(Set.of(State.SET_ASIDE), Set.of(State.OPEN, State.OVERDUE));
+    private static final List<Set<State>> ALARMED =
+            List.of(Set.of(State.SET_ASIDE), Set.of(State.OVERDUE));
     private static final Pattern ID = Pattern.compile("(.+):(\\d{1,18})");
 
     private final ActionContext context;
-    private final GroupRequests requests;
-
-    /**
-     * A transaction without an outcome.
-     *
-     * @param id its broker group and log position
-     * @param state {@code OPEN}, {@code OVERDUE} or {@code SET_ASIDE}
-     * @param keys empty unless the user may see the topic's messages
-     * @param sentAtMs in epoch ms, by the producer's clock
-     */
-    public record OpenTransaction(
-            String id,
-            String state,
-            String producerGroup,
-            String topic,
-            String messageId,
-            String keys,
-            long sentAtMs) {}
+    private final Cluster cluster;
 
     /**
      * The oldest transactions of each broker group that has responded.
@@ -76,9 +62,9 @@ public final class OpenTransactions {
     /** The number of transactions that one request has ended. */
     public record EndedTransactions(long transactions) {}
 
-    public OpenTransactions(ActionContext context, Cluster cluster, GroupReader groups) {
+    public OpenTransactions(ActionContext context, Cluster cluster) {
         this.context = context;
-        requests = new GroupRequests(cluster, groups);
+        this.cluster = cluster;
     }
 
     /**
@@ -95,48 +81,44 @@ public final class OpenTransactions {
     }
 
     private TransactionList read(String producerGroup) {
+        List<TransactionList> parts =
+                cluster.awaitKnown(group -> read(group, producerGroup)).values().stream()
+                        .flatMap(List::stream)
+                        .toList();
+        Predicate<Resource> seesKeys = context.permitted(Messages.SEE_MESSAGES);
+        return new TransactionList(
+                parts.stream()
+                        .flatMap(part -> part.transactions.stream())
+                        .map(each ->
+                                seesKeys.test(Resource.topic(each.topic()))
+                                        ? each
+                                        : each.withoutKeys())
+                        .sorted(Comparator.comparingLong(OpenTransaction::sentAtMs))
+                        .toList(),
+                parts.stream().anyMatch(TransactionList::hasMore));
+    }
+
+    /** Returns a broker group's first set-aside transactions, and its first open ones. */
+    private List<TransactionList> read(GroupTopics group, String producerGroup) {
+        return ANY_STATE.stream()
+                .map(states -> read(group, new Selection(producerGroup, states, 0, Long.MAX_VALUE)))
+                .toList();
+    }
+
+    private TransactionList read(GroupTopics group, Selection selection) {
         List<OpenTransaction> found = new ArrayList<>();
-        boolean hasMore = false;
-        for (Map.Entry<String, String> master : requests.respondingMasters().entrySet()) {
-            for (String states : ANY_STATE) {
-                hasMore |=
-                        read(
-                                new Scan(master, "LIST", producerGroup, states, Long.MAX_VALUE),
-                                found);
+        long next = 0;
+        for (int steps = 0; next >= 0 && steps < LISTING_STEPS_MAX; steps++) {
+            Page page =
+                    cluster.call(group.master(), TransactionCalls.LIST, selection.startingAt(next));
+            int room = TransactionCalls.LISTED_MAX - found.size();
+            page.listed().stream().limit(room).forEach(found::add);
+            if (page.count() > room) {
+                return new TransactionList(found, true);
             }
+            next = page.next();
         }
-        found.sort(Comparator.comparingLong(OpenTransaction::sentAtMs));
-        return new TransactionList(found, hasMore);
-    }
-
-    /** Adds the first transactions of a scan, and returns whether it may have more. */
-    private boolean read(Scan scan, List<OpenTransaction> found) {
-        int sizeMax = found.size() + LISTED_MAX;
-        long from = 0;
-        for (int steps = 0; from != END && steps < LISTING_STEPS_MAX; steps++) {
-            Map<String, String> page = step(scan, from);
-            for (int i = 0; i < number(page, "messages"); i++) {
-                if (found.size() == sizeMax) {
-                    return true;
-                }
-                found.add(row(scan.master.getKey(), page, i + "."));
-            }
-            from = number(page, "next");
-        }
-        return from != END;
-    }
-
-    private OpenTransaction row(String brokerGroup, Map<String, String> page, String prefix) {
-        String topic = page.getOrDefault(prefix + "topic", "");
-        boolean seesKeys = context.permitted(Messages.SEE_MESSAGES).test(Resource.topic(topic));
-        return new OpenTransaction(
-                brokerGroup + ":" + number(page, prefix + "position"),
-                page.getOrDefault(prefix + "state", ""),
-                page.getOrDefault(prefix + "producerGroup", ""),
-                topic,
-                page.getOrDefault(prefix + "messageId", ""),
-                seesKeys ? page.getOrDefault(prefix + "keys", "") : "",
-                number(page, prefix + "sentAtMs"));
+        return new TransactionList(found, next >= 0);
     }
 
     /**
@@ -156,7 +138,7 @@ public final class OpenTransactions {
         return context.apply(
                 COMMIT_TRANSACTIONS,
                 change(producerGroup, id),
-                () -> end("COMMIT", producerGroup, id, all));
+                () -> end(true, producerGroup, id, all));
     }
 
     /** Like {@link #commit}, but the messages are never delivered. */
@@ -183,7 +165,7 @@ public final class OpenTransactions {
                                                 + " --yes, or with acceptLoss in the API")
                                 .at("acceptLoss");
                     }
-                    return end("DISCARD", producerGroup, id, all);
+                    return end(false, producerGroup, id, all);
                 });
     }
 
@@ -191,7 +173,7 @@ public final class OpenTransactions {
         return new Change(producerGroup, "", id.isEmpty() ? "all overdue and set-aside" : id);
     }
 
-    private EndedTransactions end(String decision, String producerGroup, String id, boolean all) {
+    private EndedTransactions end(boolean commits, String producerGroup, String id, boolean all) {
         Matcher one = ID.matcher(id);
         if (producerGroup.isEmpty() || (all ? !id.isEmpty() : !one.matches())) {
             throw Reason.INVALID
@@ -201,7 +183,7 @@ public final class OpenTransactions {
                                     + " all")
                     .at("id");
         }
-        Map<String, String> masters = new TreeMap<>(requests.respondingMasters());
+        Map<String, GroupTopics> masters = new TreeMap<>(cluster.awaitMasters());
         if (!all) {
             masters.keySet().retainAll(Set.of(one.group(1)));
             if (masters.isEmpty()) {
@@ -209,18 +191,11 @@ public final class OpenTransactions {
             }
         }
         long first = all ? 0 : Long.parseLong(one.group(2));
+        long to = all ? Long.MAX_VALUE : first + 1;
         long ended = 0;
-        for (Map.Entry<String, String> master : masters.entrySet()) {
-            for (String states : all ? ALARMED : ANY_STATE) {
-                ended +=
-                        end(
-                                new Scan(
-                                        master,
-                                        decision,
-                                        producerGroup,
-                                        states,
-                                        all ? Long.MAX_VALUE : first + 1),
-                                first);
+        for (GroupTopics group : masters.values()) {
+            for (Set<State> states : all ? ALARMED : ANY_STATE) {
+                ended += end(group, new Selection(producerGroup, states, first, to), commits);
             }
         }
         if (!all && ended == 0) {
@@ -233,54 +208,25 @@ public final class OpenTransactions {
         return new EndedTransactions(ended);
     }
 
-    private long end(Scan scan, long first) {
-        long ended = 0;
-        for (long from = first; from != END; ) {
-            Map<String, String> page = step(scan, from);
-            ended += number(page, "messages");
-            from = number(page, "next");
-        }
-        return ended;
-    }
-
-    /** One pass over a broker group's transactions before a log position. */
-    private record Scan(
-            Map.Entry<String, String> master,
-            String decision,
-            String producerGroup,
-            String states,
-            long to) {}
-
-    private Map<String, String> step(Scan scan, long from) {
-        Map<String, String> fields = new HashMap<>();
-        fields.put("decision", scan.decision);
-        fields.put("states", scan.states);
-        fields.put("from", Long.toString(from));
-        fields.put("to", Long.toString(scan.to));
-        if (!scan.producerGroup.isEmpty()) {
-            fields.put("producerGroup", scan.producerGroup);
-        }
+    private long end(GroupTopics group, Selection selection, boolean commits) {
         try {
-            return requests.cluster()
-                    .admin()
-                    .controlRetention(scan.master.getValue(), "transactions", fields);
-        } catch (WaystationException e) {
-            if (scan.decision.equals("LIST")) {
-                Omissions.add(scan.master.getKey());
-                return Map.of("messages", "0", "next", Long.toString(END));
+            long ended = 0;
+            for (long next = selection.from(); next >= 0; ) {
+                End step = new End(selection.startingAt(next), commits);
+                Page page = cluster.call(group.master(), TransactionCalls.END, step);
+                ended += page.count();
+                next = page.next();
             }
+            return ended;
+        } catch (WaystationException e) {
             throw Reason.FAILED
                     .because(
                             "TRANSACTION_FAILED",
                             "Broker group {0} did not end every transaction: {1}. List the"
                                     + " remaining ones, and repeat the request",
-                            scan.master.getKey(),
+                            group.name(),
                             ClientErrors.text(e))
                     .causedBy(e);
         }
-    }
-
-    private static long number(Map<String, String> response, String field) {
-        return Long.parseLong(response.getOrDefault(field, ""));
     }
 }

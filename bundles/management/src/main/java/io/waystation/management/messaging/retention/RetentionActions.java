@@ -1,6 +1,9 @@
 package io.waystation.management.messaging.retention;
 
-import io.waystation.client.Admin;
+import io.waystation.internal.call.BrokerCall;
+import io.waystation.internal.call.None;
+import io.waystation.internal.call.RetentionCalls;
+import io.waystation.internal.call.RetentionReport;
 import io.waystation.management.Action;
 import io.waystation.management.ActionContext;
 import io.waystation.management.Change;
@@ -12,8 +15,6 @@ import io.waystation.management.Role;
 import io.waystation.management.cluster.BrokerGroups;
 import io.waystation.management.core.connect.Cluster;
 import io.waystation.wire.body.BrokerData;
-
-import java.util.Map;
 
 /**
  * Runs an operator's retention actions. They are sent directly to a broker group's master and do
@@ -47,7 +48,9 @@ public final class RetentionActions {
             action = "SEE_BROKER_GROUPS",
             summary = "Returns the state of retention, and previews release and resume")
     public RetentionReport status(String group) {
-        return context.read(BrokerGroups.SEE_BROKER_GROUPS, () -> request(group, "status", 0));
+        return context.read(
+                BrokerGroups.SEE_BROKER_GROUPS,
+                () -> call(group, RetentionCalls.STATUS, None.NONE));
     }
 
     /**
@@ -71,7 +74,10 @@ public final class RetentionActions {
                                 .because("POSITION_NEGATIVE", "The position must not be negative")
                                 .at("position");
                     }
-                    return request(group, "release", position);
+                    return call(
+                            group,
+                            RetentionCalls.RELEASE,
+                            new RetentionCalls.Release(position, context.user()));
                 });
     }
 
@@ -85,7 +91,9 @@ public final class RetentionActions {
             summary = "Confirms the clock and resumes age retention")
     public RetentionReport resume(String group) {
         return context.apply(
-                RESUME_RETENTION, new Change(group, "", ""), () -> request(group, "resume", 0));
+                RESUME_RETENTION,
+                new Change(group, "", ""),
+                () -> call(group, RetentionCalls.RESUME, new RetentionCalls.Resume()));
     }
 
     /** Lets limits that were lowered without a request delete unread messages. */
@@ -95,12 +103,14 @@ public final class RetentionActions {
             summary = "Confirms retention limits that wait under the alarm RETENTION_HELD")
     public RetentionReport confirm(String group) {
         return context.apply(
-                CONFIRM_RETENTION, new Change(group, "", ""), () -> request(group, "confirm", 0));
+                CONFIRM_RETENTION,
+                new Change(group, "", ""),
+                () -> call(group, RetentionCalls.CONFIRM, new RetentionCalls.Confirm()));
     }
 
-    private RetentionReport request(String group, String action, long position) {
-        Admin admin = cluster.admin();
-        BrokerData broker = admin.brokerGroups().routes().get(group);
+    private <Q extends Record> RetentionReport call(
+            String group, BrokerCall<Q, RetentionReport> call, Q request) {
+        BrokerData broker = cluster.brokerGroups().routes().get(group);
         if (broker == null) {
             throw Rejection.NO_BROKER_GROUP.exception(group);
         }
@@ -108,11 +118,6 @@ public final class RetentionActions {
         if (master == null) {
             throw Rejection.NO_MASTER.exception(group);
         }
-        return RetentionReport.of(
-                group,
-                admin.controlRetention(
-                        master,
-                        action,
-                        Map.of("position", Long.toString(position), "origin", context.user())));
+        return cluster.call(master, call, request);
     }
 }

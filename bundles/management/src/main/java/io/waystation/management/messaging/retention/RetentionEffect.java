@@ -1,18 +1,18 @@
 package io.waystation.management.messaging.retention;
 
+import io.waystation.internal.call.PolicyCalls.Effect;
+import io.waystation.internal.call.PolicyCalls.LimitChange;
+import io.waystation.internal.call.PolicyCalls.Preview;
 import io.waystation.management.Resource;
 
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.function.ToLongFunction;
-import java.util.stream.Stream;
+import java.util.stream.Collectors;
 
 /**
  * What a policy or a purge deletes at once, in all broker groups.
@@ -39,59 +39,54 @@ public record RetentionEffect(
         List<String> deletedIn,
         List<String> refused) {
 
-    /**
-     * The limits that some topics share, as in {@code age=30d size=unlimited}. They may stay equal.
-     *
-     * @param topics their names, or the pattern if no topic matches it
-     */
-    public record LimitChange(List<String> topics, String before, String after) {}
-
-    /** Adds up the responses of the masters, by broker group. */
-    static RetentionEffect of(Map<String, Map<String, String>> responses) {
-        Function<String, Stream<String>> texts =
-                field ->
-                        responses.values().stream()
-                                .flatMap(fields -> Stream.ofNullable(fields.get(field)));
-        ToLongFunction<String> sum = field -> texts.apply(field).mapToLong(Long::parseLong).sum();
-        Function<String, List<String>> names =
-                field ->
-                        texts.apply(field)
-                                .flatMap(text -> Stream.of(text.split(" ")))
-                                .filter(name -> !name.isEmpty())
-                                .distinct()
-                                .sorted()
-                                .toList();
-        Map<String, Long> positions = new TreeMap<>();
-        responses.forEach(
-                (group, fields) -> positions.put(group, Long.valueOf(fields.get("position"))));
-        return new RetentionEffect(
-                names.apply("topics").size(),
-                sum.applyAsLong("messages"),
-                sum.applyAsLong("bytes"),
-                sum.applyAsLong("unread"),
-                names.apply("unreadBy"),
-                names.apply("unseenReaders"),
-                positions,
-                limitChanges(responses.values()),
-                names.apply("deletedIn"),
-                names.apply("refused"));
+    /** Adds up the effects of a purge, by broker group. */
+    static RetentionEffect ofPurge(Map<String, Effect> effects) {
+        return of(effects, List.of());
     }
 
-    private static List<LimitChange> limitChanges(Collection<Map<String, String>> responses) {
-        Map<List<String>, Set<String>> topics = new LinkedHashMap<>();
-        for (Map<String, String> fields : responses) {
-            for (int i = 0; fields.containsKey("limits." + i); i++) {
-                String[] row = fields.getOrDefault("limits." + i, "").split("\t", -1);
-                topics.computeIfAbsent(List.of(row[0], row[1]), _ -> new TreeSet<>())
-                        .addAll(List.of(row[2].split(" ", -1)));
-            }
-        }
-        return topics.entrySet().stream()
-                .map(each ->
+    /** Adds up the previews of a change of policies, by broker group. */
+    static RetentionEffect ofPolicies(Map<String, Preview> previews) {
+        Map<String, Effect> effects = new TreeMap<>();
+        previews.forEach((group, preview) -> effects.put(group, preview.effect()));
+        return of(effects, previews.values());
+    }
+
+    private static RetentionEffect of(Map<String, Effect> byGroup, Collection<Preview> previews) {
+        Map<String, Long> positions = new TreeMap<>();
+        byGroup.forEach((group, effect) -> positions.put(group, effect.position()));
+        Collection<Effect> effects = byGroup.values();
+        return new RetentionEffect(
+                names(effects, Effect::topics).size(),
+                effects.stream().mapToLong(Effect::messages).sum(),
+                effects.stream().mapToLong(Effect::bytes).sum(),
+                effects.stream().mapToLong(Effect::unread).sum(),
+                names(effects, Effect::unreadBy),
+                names(previews, Preview::unseenReaders),
+                positions,
+                limitChanges(previews),
+                names(previews, Preview::deletedIn),
+                names(previews, Preview::refused));
+    }
+
+    private static <T> List<String> names(Collection<T> parts, Function<T, List<String>> names) {
+        return parts.stream().map(names).flatMap(List::stream).distinct().sorted().toList();
+    }
+
+    private static List<LimitChange> limitChanges(Collection<Preview> previews) {
+        Map<List<String>, List<LimitChange>> byLimits =
+                previews.stream()
+                        .flatMap(preview -> preview.limits().stream())
+                        .collect(
+                                Collectors.groupingBy(
+                                        change -> List.of(change.before(), change.after()),
+                                        LinkedHashMap::new,
+                                        Collectors.toList()));
+        return byLimits.values().stream()
+                .map(equal ->
                         new LimitChange(
-                                List.copyOf(each.getValue()),
-                                each.getKey().getFirst(),
-                                each.getKey().getLast()))
+                                names(equal, LimitChange::topics),
+                                equal.getFirst().before(),
+                                equal.getFirst().after()))
                 .toList();
     }
 

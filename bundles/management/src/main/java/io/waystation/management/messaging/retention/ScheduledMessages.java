@@ -1,17 +1,25 @@
 package io.waystation.management.messaging.retention;
 
+import io.waystation.client.GroupTopics;
+import io.waystation.internal.call.ScheduledCalls;
+import io.waystation.internal.call.ScheduledCalls.Discard;
+import io.waystation.internal.call.ScheduledCalls.Message;
+import io.waystation.internal.call.ScheduledCalls.Page;
+import io.waystation.internal.call.ScheduledCalls.Scan;
+import io.waystation.internal.call.ScheduledCalls.Step;
 import io.waystation.management.ActionContext;
 import io.waystation.management.Change;
 import io.waystation.management.Endpoint;
 import io.waystation.management.Resource;
 import io.waystation.management.core.connect.Cluster;
-import io.waystation.management.core.connect.GroupReader;
 import io.waystation.management.core.connect.Omissions;
 import io.waystation.management.core.connect.Omissions.Tracked;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -19,31 +27,19 @@ import java.util.TreeMap;
  * may have been deleted. Thread-safe.
  */
 public final class ScheduledMessages {
-    /** The most messages that are listed for each broker group. */
-    public static final int LISTED_MAX = 100;
-
     /** A step examines about 2,000 scheduled messages of all topics. */
     private static final int LISTING_STEPS_MAX = 25;
 
-    private static final long END = -1;
-
     private final ActionContext context;
-    private final GroupRequests requests;
-
-    /**
-     * A scheduled message. Times are in epoch ms.
-     *
-     * @param id the id that the producer gave it; empty if it has none
-     */
-    public record Message(
-            String brokerGroup, String id, long dueAtMs, long storedAtMs, long bytes) {}
+    private final Cluster cluster;
 
     /**
      * The scheduled messages of a topic in all broker groups.
      *
      * @param isCounted false while the figures are lower bounds, because a broker group is unknown
      *     or has just started
-     * @param listed up to {@link #LISTED_MAX} of each broker group, the first sent first
+     * @param listed up to {@link ScheduledCalls#LISTED_MAX} of each broker group, the first sent
+     *     first
      * @param positions the end of each broker group's log, beyond which nothing is discarded
      */
     public record Listing(
@@ -56,9 +52,9 @@ public final class ScheduledMessages {
     /** The scheduled messages that one request has discarded. */
     public record Discarded(long messages, long bytes) {}
 
-    public ScheduledMessages(ActionContext context, Cluster cluster, GroupReader groups) {
+    public ScheduledMessages(ActionContext context, Cluster cluster) {
         this.context = context;
-        requests = new GroupRequests(cluster, groups);
+        this.cluster = cluster;
     }
 
     @Endpoint(
@@ -71,53 +67,42 @@ public final class ScheduledMessages {
     }
 
     private Listing read(String topic) {
-        long messages = 0;
-        long bytes = 0;
-        List<Message> listed = new ArrayList<>();
+        Tracked<Map<String, Page>> known =
+                Omissions.track(() -> cluster.awaitKnown(group -> read(group, topic)));
         Map<String, Long> positions = new TreeMap<>();
-        Tracked<Map<String, String>> masters = Omissions.track(requests::respondingMasters);
-        boolean isCounted = masters.isComplete();
-        for (Map.Entry<String, String> master : masters.value().entrySet()) {
-            Map<String, String> first = step(master, "listScheduled", topic, 0, Long.MAX_VALUE);
-            messages += number(first, "total");
-            bytes += number(first, "totalBytes");
-            isCounted &= Boolean.parseBoolean(first.get("isCounted"));
-            positions.put(master.getKey(), number(first, "position"));
-            listed.addAll(listFrom(first, master, topic));
-        }
-        return new Listing(messages, bytes, isCounted, listed, positions);
+        known.value().forEach((group, page) -> positions.put(group, page.logEnd()));
+        Collection<Page> pages = known.value().values();
+        return new Listing(
+                pages.stream().mapToLong(Page::messages).sum(),
+                pages.stream().mapToLong(Page::bytes).sum(),
+                known.isComplete() && pages.stream().allMatch(Page::isCounted),
+                pages.stream().flatMap(page -> page.listed().stream()).toList(),
+                positions);
     }
 
-    private List<Message> listFrom(
-            Map<String, String> first, Map.Entry<String, String> master, String topic) {
+    /** Returns a broker group's first page, filled up with the messages of the following ones. */
+    private Page read(GroupTopics group, String topic) {
+        Page first = page(group, topic, 0);
         long wanted =
-                Boolean.parseBoolean(first.get("isCounted"))
-                        ? Math.min(LISTED_MAX, number(first, "total"))
-                        : LISTED_MAX;
-        List<Message> found = new ArrayList<>();
-        Map<String, String> page = first;
-        for (int steps = 1; ; steps++) {
-            for (int i = 0;
-                    page.containsKey(Integer.toString(i)) && found.size() < LISTED_MAX;
-                    i++) {
-                found.add(message(master.getKey(), page.getOrDefault(Integer.toString(i), "")));
-            }
-            long next = number(page, "next");
-            if (next == END || found.size() >= wanted || steps == LISTING_STEPS_MAX) {
-                return found;
-            }
-            page = step(master, "listScheduled", topic, next, Long.MAX_VALUE);
+                Math.min(
+                        ScheduledCalls.LISTED_MAX,
+                        first.isCounted() ? first.messages() : Long.MAX_VALUE);
+        List<Message> found = new ArrayList<>(first.listed());
+        long next = first.next();
+        for (int steps = 1;
+                next >= 0 && found.size() < wanted && steps < LISTING_STEPS_MAX;
+                steps++) {
+            Page page = page(group, topic, next);
+            page.listed().stream().limit(wanted - found.size()).forEach(found::add);
+            next = page.next();
         }
+        return new Page(
+                found, next, first.messages(), first.bytes(), first.isCounted(), first.logEnd());
     }
 
-    private static Message message(String group, String row) {
-        String[] fields = row.split(" ", 4);
-        return new Message(
-                group,
-                fields.length < 4 ? "" : fields[3],
-                Long.parseLong(fields[0]),
-                Long.parseLong(fields[1]),
-                Long.parseLong(fields[2]));
+    private Page page(GroupTopics group, String topic, long from) {
+        return cluster.call(
+                group.master(), ScheduledCalls.LIST, new Scan(topic, from, Long.MAX_VALUE));
     }
 
     /**
@@ -139,41 +124,24 @@ public final class ScheduledMessages {
     }
 
     private Discarded discardBefore(String topic, Map<String, Long> positions) {
-        Map<String, String> masters = requests.respondingMasters();
-        requests.requirePositions(positions, masters.keySet());
-        long messages = 0;
-        long bytes = 0;
-        for (Map.Entry<String, String> master : masters.entrySet()) {
-            long to = positions.getOrDefault(master.getKey(), 0L);
-            for (long from = 0; from != END; ) {
-                Map<String, String> page = step(master, "discardScheduled", topic, from, to);
-                messages += number(page, "messages");
-                bytes += number(page, "bytes");
-                from = number(page, "next");
-            }
-        }
-        return new Discarded(messages, bytes);
-    }
-
-    private Map<String, String> step(
-            Map.Entry<String, String> master, String action, String topic, long from, long to) {
-        return requests.send(
-                master.getKey(),
-                master.getValue(),
-                action,
-                Map.of(
-                        "topic",
-                        topic,
-                        "from",
-                        Long.toString(from),
-                        "to",
-                        Long.toString(to),
-                        "origin",
-                        context.user()),
-                "");
-    }
-
-    private static long number(Map<String, String> response, String field) {
-        return Long.parseLong(response.getOrDefault(field, ""));
+        Set<String> groups = cluster.awaitMasters().keySet();
+        TopicRetentionActions.requirePositions(cluster, positions, groups);
+        String user = context.user();
+        List<Step> steps = new ArrayList<>();
+        cluster.brokerGroups()
+                .change(
+                        groups,
+                        group -> {
+                            long to = positions.getOrDefault(group.name(), 0L);
+                            for (long from = 0; from >= 0; from = steps.getLast().next()) {
+                                Discard discard = new Discard(new Scan(topic, from, to), user);
+                                steps.add(
+                                        cluster.call(
+                                                group.master(), ScheduledCalls.DISCARD, discard));
+                            }
+                        });
+        return new Discarded(
+                steps.stream().mapToLong(Step::messages).sum(),
+                steps.stream().mapToLong(Step::bytes).sum());
     }
 }

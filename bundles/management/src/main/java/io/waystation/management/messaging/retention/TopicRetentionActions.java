@@ -1,5 +1,16 @@
 package io.waystation.management.messaging.retention;
 
+import io.waystation.client.GroupOutcomes;
+import io.waystation.internal.call.None;
+import io.waystation.internal.call.PolicyCalls;
+import io.waystation.internal.call.PolicyCalls.Effect;
+import io.waystation.internal.call.PolicyCalls.Policies;
+import io.waystation.internal.call.PolicyCalls.Preview;
+import io.waystation.internal.call.PolicyCalls.Purge;
+import io.waystation.internal.call.PolicyCalls.Replace;
+import io.waystation.internal.call.RetentionCalls;
+import io.waystation.internal.call.RetentionReport;
+import io.waystation.internal.call.TopicName;
 import io.waystation.internal.settings.data.DataSetting;
 import io.waystation.internal.settings.data.TopicPolicy;
 import io.waystation.management.Action;
@@ -13,14 +24,15 @@ import io.waystation.management.Rejection;
 import io.waystation.management.Resource;
 import io.waystation.management.Role;
 import io.waystation.management.core.connect.Cluster;
-import io.waystation.management.core.connect.GroupReader;
 import io.waystation.management.messaging.ConsumerGroups;
 
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BinaryOperator;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -42,11 +54,11 @@ public final class TopicRetentionActions {
     private static final DataSetting UNSET = new DataSetting("", 0, "", true);
 
     private final ActionContext context;
-    private final GroupRequests requests;
+    private final Cluster cluster;
 
-    public TopicRetentionActions(ActionContext context, Cluster cluster, GroupReader groups) {
+    public TopicRetentionActions(ActionContext context, Cluster cluster) {
         this.context = context;
-        requests = new GroupRequests(cluster, groups);
+        this.cluster = cluster;
     }
 
     /** Returns the policies, the most specific first. */
@@ -58,7 +70,7 @@ public final class TopicRetentionActions {
         return context.read(
                 SEE_TOPIC_POLICIES,
                 () -> {
-                    Map<String, Map<String, DataSetting>> byGroup = requests.policies();
+                    Map<String, Map<String, DataSetting>> byGroup = stored();
                     return latest(byGroup).entrySet().stream()
                             .filter(each -> !each.getValue().value().isEmpty())
                             .map(each ->
@@ -110,7 +122,7 @@ public final class TopicRetentionActions {
             summary = "Returns what a purge would delete")
     public RetentionEffect previewPurge(String topic) {
         return context.on(Resource.topic(topic))
-                .preview(PURGE_TOPIC, () -> previewPurge(topic, purgedMasters()))
+                .preview(PURGE_TOPIC, () -> effectOfPurge(topic))
                 .restrictedTo(context.permitted(ConsumerGroups.SEE_GROUPS));
     }
 
@@ -128,32 +140,54 @@ public final class TopicRetentionActions {
                 .apply(
                         PURGE_TOPIC,
                         new Change(topic, "", "before " + positions),
-                        () -> {
-                            Map<String, String> masters = purgedMasters();
-                            Map<String, Long> ends = previewPurge(topic, masters).positions();
-                            requests.requirePositions(positions, ends.keySet());
-                            return requests.send(
-                                    masters,
-                                    "purge",
-                                    group ->
-                                            Map.of(
-                                                    "topic",
-                                                    topic,
-                                                    "position",
-                                                    String.valueOf(positions.get(group)),
-                                                    "origin",
-                                                    context.user()));
-                        })
+                        () -> purgeBefore(topic, positions))
                 .restrictedTo(context.permitted(ConsumerGroups.SEE_GROUPS));
     }
 
-    private RetentionEffect previewPurge(String topic, Map<String, String> masters) {
+    /** A purge frees space, so it omits a broker group that is down. */
+    private RetentionEffect effectOfPurge(String topic) {
+        TopicName name = new TopicName(topic);
         RetentionEffect effect =
-                requests.send(masters, "previewPurge", _ -> Map.of("topic", topic));
+                RetentionEffect.ofPurge(
+                        cluster.awaitKnown(group ->
+                                cluster.call(group.master(), PolicyCalls.PREVIEW_PURGE, name)));
         if (effect.topics() == 0) {
-            throw requests.cluster().absent(Rejection.UNKNOWN_TOPIC, topic);
+            throw cluster.absent(Rejection.UNKNOWN_TOPIC, topic);
         }
         return effect;
+    }
+
+    private RetentionEffect purgeBefore(String topic, Map<String, Long> positions) {
+        Set<String> groups = effectOfPurge(topic).positions().keySet();
+        requirePositions(cluster, positions, groups);
+        String user = context.user();
+        Map<String, Effect> effects = new TreeMap<>();
+        cluster.brokerGroups()
+                .change(
+                        groups,
+                        group -> {
+                            Purge purge =
+                                    new Purge(
+                                            topic, positions.getOrDefault(group.name(), 0L), user);
+                            effects.put(
+                                    group.name(),
+                                    cluster.call(group.master(), PolicyCalls.PURGE, purge));
+                        });
+        return RetentionEffect.ofPurge(effects);
+    }
+
+    /** Checks that a request has the log positions of its preview, for each group that responds. */
+    static void requirePositions(
+            Cluster cluster, Map<String, Long> positions, Set<String> responding) {
+        if (!positions.keySet().containsAll(responding)
+                || !cluster.brokerGroups().routes().keySet().containsAll(positions.keySet())
+                || positions.values().stream().anyMatch(each -> each == null || each < 0)) {
+            throw Reason.INVALID
+                    .because(
+                            "PURGE_POSITIONS",
+                            "The positions must be those of a preview, one for each broker group")
+                    .at("positions");
+        }
     }
 
     private RetentionEffect change(
@@ -185,8 +219,7 @@ public final class TopicRetentionActions {
     /** Returns the current policies, from which changed ones are derived. */
     public PolicyEdits edits() {
         return context.read(
-                SEE_TOPIC_POLICIES,
-                () -> new PolicyEdits(latest(requests.policies()), requests::longestAgeMs));
+                SEE_TOPIC_POLICIES, () -> new PolicyEdits(latest(stored()), this::longestAgeMs));
     }
 
     /** Returns the effect of {@link #putAll}. */
@@ -215,10 +248,9 @@ public final class TopicRetentionActions {
 
     private RetentionEffect store(
             List<TopicPolicy> policies, PolicyEdits edits, boolean isPreview, boolean acceptsLoss) {
-        Map<String, String> masters = requests.masters();
-        Map<String, String> fields = request(policies, edits);
-        String subject = policies.size() == 1 ? "Policy" : "Policies";
-        RetentionEffect effect = requests.send(masters, "preview" + subject, _ -> fields);
+        Policies all = new Policies(policies);
+        Map<String, Preview> previews = cluster.requireAll(PolicyCalls.PREVIEW, all);
+        RetentionEffect effect = RetentionEffect.ofPolicies(previews);
         if (isPreview) {
             return effect;
         }
@@ -229,31 +261,17 @@ public final class TopicRetentionActions {
                     patterns(policies),
                     effect.describe());
         }
-        RetentionEffect _ = requests.send(masters, "set" + subject, _ -> fields);
-        return effect;
-    }
-
-    /** Returns the fields of the request to the masters. */
-    private Map<String, String> request(List<TopicPolicy> policies, PolicyEdits edits) {
         long version =
                 policies.stream()
                         .mapToLong(each ->
                                 edits.stored().getOrDefault(each.pattern(), UNSET).version() + 1)
                         .reduce(System.currentTimeMillis(), Math::max);
-        Map<String, String> fields = new HashMap<>();
-        fields.put("topic", patterns(policies));
-        fields.put("origin", context.user());
-        fields.put("version", Long.toString(version));
-        if (policies.size() == 1) {
-            fields.put("policy", policies.getFirst().text());
-        } else {
-            fields.put(
-                    "policies",
-                    policies.stream()
-                            .map(each -> each.pattern() + " " + each.text())
-                            .collect(Collectors.joining("\n")));
-        }
-        return fields;
+        Replace replace = new Replace(all, version, context.user());
+        cluster.brokerGroups()
+                .change(
+                        previews.keySet(),
+                        group -> cluster.call(group.master(), PolicyCalls.REPLACE, replace));
+        return effect;
     }
 
     private static String patterns(List<TopicPolicy> policies) {
@@ -272,9 +290,27 @@ public final class TopicRetentionActions {
         return TopicPolicy.parse(before.pattern(), "");
     }
 
-    /** A purge frees space, so it must not wait for a broker group that is down. */
-    private Map<String, String> purgedMasters() {
-        return requests.respondingMasters();
+    /**
+     * Returns each broker group's policies by pattern. An unknown group has none, so that every
+     * policy is pending there. At least one group must respond.
+     */
+    private Map<String, Map<String, DataSetting>> stored() {
+        GroupOutcomes<PolicyCalls.Stored> outcomes = cluster.callAll(PolicyCalls.LIST, None.NONE);
+        Map<String, Map<String, DataSetting>> byGroup = new TreeMap<>();
+        cluster.brokerGroups()
+                .known(outcomes)
+                .forEach((group, stored) -> byGroup.put(group, stored.byPattern()));
+        outcomes.failures().keySet().forEach(group -> byGroup.put(group, Map.of()));
+        return byGroup;
+    }
+
+    /** Returns the longest age limit of the broker groups, or 0 if one has none. */
+    private long longestAgeMs() {
+        LongSummaryStatistics hours =
+                cluster.requireAll(RetentionCalls.STATUS, None.NONE).values().stream()
+                        .mapToLong(RetentionReport::retentionHours)
+                        .summaryStatistics();
+        return hours.getMin() == 0 ? 0 : TimeUnit.HOURS.toMillis(hours.getMax());
     }
 
     private static Map<String, DataSetting> latest(Map<String, Map<String, DataSetting>> byGroup) {

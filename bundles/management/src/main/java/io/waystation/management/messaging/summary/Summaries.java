@@ -1,37 +1,33 @@
 package io.waystation.management.messaging.summary;
 
-import io.waystation.client.WaystationException;
+import io.waystation.client.GroupOutcomes;
+import io.waystation.internal.call.None;
+import io.waystation.internal.call.TopicCalls;
+import io.waystation.internal.call.TopicCalls.Figures;
+import io.waystation.internal.call.TopicName;
+import io.waystation.internal.call.TopicState;
+import io.waystation.internal.call.TopicSummary;
 import io.waystation.management.ActionContext;
 import io.waystation.management.ClientErrors;
 import io.waystation.management.Endpoint;
-import io.waystation.management.ManagementException;
 import io.waystation.management.Rejection;
 import io.waystation.management.Resource;
-import io.waystation.management.core.connect.BrokerGroup;
 import io.waystation.management.core.connect.Cluster;
-import io.waystation.management.core.connect.GroupReader;
-import io.waystation.management.core.connect.Omissions;
-import io.waystation.management.core.connect.Requests;
 import io.waystation.management.messaging.ConsumerGroups;
 import io.waystation.management.messaging.Topics;
 import io.waystation.management.messaging.browse.BulkResend;
-import io.waystation.management.messaging.retention.GroupRequests;
 import io.waystation.spi.text.Text;
 import io.waystation.wire.message.Names;
 
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /** Summarizes topics and consumer groups on behalf of one user. Thread-safe; calls block. */
 public final class Summaries {
     private final ActionContext context;
     private final Cluster cluster;
-    private final GroupRequests requests;
     private final ConsumerGroups groups;
     private final BulkResend resends;
 
@@ -53,19 +49,12 @@ public final class Summaries {
      */
     public record Deletion(long messages, boolean isComplete) {}
 
-    private record Response(String group, Map<String, String> table, Optional<Text> problem) {}
-
     public Summaries(
-            ActionContext context,
-            Cluster cluster,
-            GroupReader reader,
-            ConsumerGroups groups,
-            BulkResend resends) {
+            ActionContext context, Cluster cluster, ConsumerGroups groups, BulkResend resends) {
         this.context = context;
         this.cluster = cluster;
         this.groups = groups;
         this.resends = resends;
-        requests = new GroupRequests(cluster, reader);
     }
 
     @Endpoint(
@@ -91,15 +80,12 @@ public final class Summaries {
                 .read(
                         Topics.SEE_TOPICS,
                         () -> {
-                            List<Response> responses =
-                                    Requests.map(
-                                            requests.groups().read().groups(),
-                                            group -> request(group, "summaries", ""));
+                            GroupOutcomes<TopicCalls.States> outcomes =
+                                    cluster.callAll(TopicCalls.STATES, None.NONE);
                             Map<String, TopicState> states =
-                                    TopicState.of(
-                                            responses.stream().map(Response::table).toList(),
-                                            responses.stream()
-                                                    .allMatch(each -> each.problem.isEmpty()));
+                                    TopicState.combine(
+                                            outcomes.responses().values(),
+                                            outcomes.failures().isEmpty());
                             states.keySet()
                                     .removeIf(topic -> !isPermitted.test(Resource.topic(topic)));
                             return states;
@@ -141,12 +127,9 @@ public final class Summaries {
     }
 
     private GroupSummary summarize(String group) {
-        List<Response> retries = requestAll(Names.RETRY_PREFIX + group);
+        GroupOutcomes<Figures> retries = figures(Names.RETRY_PREFIX + group);
         TopicSummary delayed = combine(retries);
-        long skipped =
-                retries.stream()
-                        .mapToLong(each -> Long.parseLong(each.table.getOrDefault("skipped", "0")))
-                        .sum();
+        long skipped = retries.responses().values().stream().mapToLong(Figures::skipped).sum();
         return new GroupSummary(
                 group,
                 groups.members(group).size(),
@@ -171,44 +154,25 @@ public final class Summaries {
     }
 
     private TopicSummary read(String topic) {
-        return combine(requestAll(topic));
+        return combine(figures(topic));
     }
 
-    private List<Response> requestAll(String topic) {
-        return Requests.map(
-                requests.groups().read().groups(), group -> request(group, "summary", topic));
+    private GroupOutcomes<Figures> figures(String topic) {
+        return cluster.callAll(TopicCalls.SUMMARY, new TopicName(topic));
     }
 
-    private static TopicSummary combine(List<Response> responses) {
-        SortedMap<String, Map<String, String>> tables = new TreeMap<>();
+    private static TopicSummary combine(GroupOutcomes<Figures> outcomes) {
         List<Text> problems = new ArrayList<>();
-        for (Response each : responses) {
-            each.problem.ifPresentOrElse(problems::add, () -> tables.put(each.group, each.table));
-        }
-        return TopicSummary.of(tables, problems);
-    }
-
-    private Response request(BrokerGroup group, String action, String topic) {
-        try {
-            return new Response(
-                    group.name(),
-                    requests.query(group, action, Map.of("topic", topic)),
-                    Optional.empty());
-        } catch (WaystationException e) {
-            return unknown(group, ClientErrors.text(e));
-        } catch (ManagementException e) {
-            return unknown(group, e.text());
-        }
-    }
-
-    private static Response unknown(BrokerGroup group, Text cause) {
-        Omissions.add(group.name());
-        Text problem =
-                Text.of(
-                        "TOPIC_SUMMARY_UNKNOWN",
-                        "The state of the topic in broker group {0} is unknown: {1}",
-                        group.name(),
-                        cause);
-        return new Response(group.name(), Map.of(), Optional.of(problem));
+        outcomes.failures()
+                .forEach((group, cause) ->
+                        problems.add(
+                                Text.of(
+                                        "TOPIC_SUMMARY_UNKNOWN",
+                                        "The state of the topic in broker group {0} is unknown:"
+                                                + " {1}",
+                                        group,
+                                        ClientErrors.text(cause))));
+        return TopicSummary.combine(
+                outcomes.responses().values().stream().map(Figures::summary).toList(), problems);
     }
 }

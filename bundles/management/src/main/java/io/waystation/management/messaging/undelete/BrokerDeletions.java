@@ -1,6 +1,9 @@
 package io.waystation.management.messaging.undelete;
 
-import io.waystation.client.GroupTopics;
+import io.waystation.internal.call.DeletedObject;
+import io.waystation.internal.call.DeletionCalls;
+import io.waystation.internal.call.DeletionCalls.Undelete;
+import io.waystation.internal.call.None;
 import io.waystation.management.core.connect.Cluster;
 
 import java.util.ArrayList;
@@ -17,14 +20,12 @@ import java.util.concurrent.TimeUnit;
  */
 record BrokerDeletions(Cluster cluster) implements DeletionSource {
 
-    private static final String WINDOW = "windowMs";
     private static final long PART_DISTANCE_MS_MAX = TimeUnit.MINUTES.toMillis(1);
-    private static final int FIELDS = 8;
 
     @Override
     public long windowMs() {
-        return cluster.brokerGroups().query(GroupTopics::deleted).values().stream()
-                .mapToLong(table -> Long.parseLong(table.getOrDefault(WINDOW, "0")))
+        return cluster.query(DeletionCalls.LIST, None.NONE).values().stream()
+                .mapToLong(DeletionCalls.Deletions::windowMs)
                 .min()
                 .orElse(0);
     }
@@ -33,8 +34,8 @@ record BrokerDeletions(Cluster cluster) implements DeletionSource {
     public List<DeletedObject> list() {
         Comparator<DeletedObject> byTime = Comparator.comparingLong(DeletedObject::deletedAtMs);
         Map<String, List<DeletedObject>> byName = new TreeMap<>();
-        cluster.brokerGroups().query(BrokerDeletions::parts).values().stream()
-                .flatMap(List::stream)
+        cluster.query(DeletionCalls.LIST, None.NONE).values().stream()
+                .flatMap(deletions -> deletions.objects().stream())
                 .sorted(byTime)
                 .forEach(part ->
                         add(
@@ -46,20 +47,20 @@ record BrokerDeletions(Cluster cluster) implements DeletionSource {
 
     @Override
     public void undelete(DeletedObject deleted) {
-        Map<String, Long> positions = new TreeMap<>();
-        for (String id : deleted.partIds()) {
-            int colon = id.lastIndexOf(':');
-            positions.put(id.substring(0, colon), Long.parseLong(id.substring(colon + 1)));
-        }
+        Map<String, Long> positions = deleted.positions();
         cluster.brokerGroups()
                 .change(
                         positions.keySet(),
-                        group -> group.undelete(positions.getOrDefault(group.name(), 0L)));
+                        group -> {
+                            Undelete undelete =
+                                    new Undelete(positions.getOrDefault(group.name(), 0L));
+                            cluster.call(group.master(), DeletionCalls.UNDELETE, undelete);
+                        });
     }
 
     @Override
     public void requireComplete() {
-        cluster.brokerGroups().requireAll();
+        cluster.requireAll(DeletionCalls.LIST, None.NONE);
     }
 
     private static void add(DeletedObject part, List<DeletedObject> ofName) {
@@ -70,29 +71,5 @@ record BrokerDeletions(Cluster cluster) implements DeletionSource {
                         && Collections.disjoint(
                                 part.brokerGroups(), ofName.getLast().brokerGroups());
         ofName.add(continuesLast ? ofName.removeLast().plus(part) : part);
-    }
-
-    private static List<DeletedObject> parts(GroupTopics group) {
-        return group.deleted().entrySet().stream()
-                .filter(row -> !row.getKey().equals(WINDOW))
-                .map(row -> parse(group.name(), row.getKey(), row.getValue().split(" ", FIELDS)))
-                .toList();
-    }
-
-    private static DeletedObject parse(String group, String position, String[] fields) {
-        return new DeletedObject(
-                group + ":" + position,
-                DeletedObject.Kind.valueOf(fields[0]),
-                fields[1],
-                Boolean.parseBoolean(fields[6])
-                        ? DeletedObject.State.RESTORING
-                        : DeletedObject.State.DELETED,
-                Long.parseLong(fields[2]),
-                Long.parseLong(fields[3]),
-                Long.parseLong(fields[4]),
-                Boolean.parseBoolean(fields[5]),
-                List.of(group),
-                "",
-                fields[7]);
     }
 }

@@ -1,5 +1,7 @@
 package io.waystation.management.messaging.undelete;
 
+import io.waystation.internal.call.DeletedObject;
+import io.waystation.internal.call.DeletedObject.Kind;
 import io.waystation.management.Action;
 import io.waystation.management.ActionContext;
 import io.waystation.management.Change;
@@ -12,7 +14,6 @@ import io.waystation.management.Role;
 import io.waystation.management.cluster.Polling;
 import io.waystation.management.core.connect.Cluster;
 import io.waystation.management.messaging.jms.JmsCalls;
-import io.waystation.management.messaging.undelete.DeletedObject.Kind;
 
 import java.util.Collections;
 import java.util.List;

@@ -1,5 +1,7 @@
 package io.waystation.management.messaging.undelete;
 
+import io.waystation.internal.call.DeletedObject;
+
 import java.util.List;
 
 /** The brokers that keep some kinds of deleted objects. Thread-safe; calls block. */

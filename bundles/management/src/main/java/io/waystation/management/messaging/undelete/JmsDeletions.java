@@ -1,5 +1,6 @@
 package io.waystation.management.messaging.undelete;
 
+import io.waystation.internal.call.DeletedObject;
 import io.waystation.management.messaging.jms.Attributes;
 import io.waystation.management.messaging.jms.JmsCalls;
 import io.waystation.wire.jms.JmsAddress;

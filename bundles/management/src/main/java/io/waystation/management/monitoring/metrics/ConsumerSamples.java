@@ -2,6 +2,7 @@ package io.waystation.management.monitoring.metrics;
 
 import io.waystation.client.GroupTopics;
 import io.waystation.client.WaystationException;
+import io.waystation.internal.call.DeadLetterCalls;
 import io.waystation.internal.call.HeadCalls;
 import io.waystation.internal.call.HeadCalls.Delay;
 import io.waystation.internal.call.None;
@@ -64,9 +65,10 @@ public final class ConsumerSamples {
                                 isAbsent(each.group(), each.members()),
                                 0));
             }
-            master.countDeadLetters(Cluster.CONSOLE_GROUP)
-                    .forEach((group, text) ->
-                            figures.add(new ConsumerHealth(group, 0, false, number(text, 1))));
+            cluster.call(master.master(), DeadLetterCalls.COUNT, None.NONE)
+                    .byGroup()
+                    .forEach((group, count) ->
+                            figures.add(new ConsumerHealth(group, 0, false, count.pending())));
             return figures;
         } catch (WaystationException e) {
             LOG.debug("Failed to read the consumers of {}: {}", brokerGroup, e.toString());
@@ -78,10 +80,6 @@ public final class ConsumerSamples {
     private boolean isAbsent(String group, long members) {
         ConsumerHealth last = latest.get(group);
         return members < 0 ? last != null && last.isAbsent() : members == 0;
-    }
-
-    private static long number(String text, int index) {
-        return Long.parseLong(text.split(" ", -1)[index]);
     }
 
     public List<ConsumerHealth> latest() {

@@ -1,6 +1,7 @@
 package io.waystation.management.monitoring.storage;
 
 import io.waystation.client.WaystationException;
+import io.waystation.internal.call.TopicCalls;
 import io.waystation.internal.status.StorageStatus;
 import io.waystation.management.core.connect.BrokerGroup;
 import io.waystation.management.core.connect.Cluster;
@@ -86,8 +87,10 @@ public record StorageReader(Cluster cluster) {
         }
         try {
             return Optional.of(
-                    StorageStatus.decode(
-                            cluster.admin().storageUsage(replica.address(), namePart, limit)));
+                    cluster.call(
+                            replica.address(),
+                            TopicCalls.STORAGE,
+                            new TopicCalls.Holdings(namePart, limit)));
         } catch (WaystationException e) {
             LOG.debug("Failed to read the storage of node {}: {}", replica.node(), e.toString());
             return Optional.empty();

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.waystation.client.WaystationException;
 import io.waystation.internal.call.CallCodec;
+import io.waystation.internal.call.DeletionCalls;
 import io.waystation.internal.call.None;
 import io.waystation.internal.call.ReplicaCalls;
 import io.waystation.internal.call.ReplicaCalls.MessageCount;
@@ -36,6 +37,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -129,6 +131,24 @@ final class ClusterTest {
                 assertThrows(WaystationException.class, () -> cluster.drainStatus("old"))
                         .getMessage();
         assertTrue(error.contains("runs another release"), error);
+    }
+
+    @Test
+    void aMasterOfAnotherReleaseIsNeverTakenForEmpty() throws IOException {
+        byte[] empty = CallCodec.encode(new DeletionCalls.Deletions(0, List.of()));
+        addGroup("new", (channel, request) -> channel.respond(success(request, empty)));
+        addGroup("old", previousRelease(ResponseCode.REQUEST_CODE_NOT_SUPPORTED));
+
+        assertEquals(
+                new Tracked<>(Set.of("new"), List.of("old")),
+                Omissions.track(
+                        () -> cluster.callAll(DeletionCalls.LIST, None.NONE).responses().keySet()));
+        String error =
+                assertThrows(
+                                WaystationException.class,
+                                () -> cluster.requireAll(DeletionCalls.LIST, None.NONE))
+                        .getMessage();
+        assertTrue(error.contains("broker group old"), error);
     }
 
     @Test

@@ -6,12 +6,12 @@ import com.vaadin.flow.component.html.Paragraph;
 import com.vaadin.flow.component.html.UnorderedList;
 import com.vaadin.flow.component.textfield.TextField;
 
+import io.waystation.internal.call.DeletedObject;
 import io.waystation.management.messaging.jms.DestinationKind;
 import io.waystation.management.messaging.jms.EffectiveSetting;
 import io.waystation.management.messaging.jms.JmsDestination;
 import io.waystation.management.messaging.jms.JmsManagement;
 import io.waystation.management.messaging.jms.LinkAccess;
-import io.waystation.management.messaging.undelete.DeletedObject;
 import io.waystation.webapp.ui.ConsoleView;
 import io.waystation.webapp.ui.Form;
 import io.waystation.webapp.ui.Links;

@@ -3,11 +3,11 @@ package io.waystation.webapp.ui.messaging.jms;
 import com.vaadin.flow.component.tabs.TabSheet;
 import com.vaadin.flow.router.Route;
 
+import io.waystation.internal.call.DeletedObject;
 import io.waystation.management.Role;
 import io.waystation.management.messaging.jms.DestinationKind;
 import io.waystation.management.messaging.jms.JmsManagement;
 import io.waystation.management.messaging.jms.JmsPolicies;
-import io.waystation.management.messaging.undelete.DeletedObject;
 import io.waystation.management.service.Operator;
 import io.waystation.webapp.ui.CurrentUser;
 import io.waystation.webapp.ui.LiveView;

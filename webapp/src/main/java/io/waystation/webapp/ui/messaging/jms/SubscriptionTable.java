@@ -1,8 +1,8 @@
 package io.waystation.webapp.ui.messaging.jms;
 
+import io.waystation.internal.call.DeletedObject;
 import io.waystation.management.messaging.jms.JmsManagement;
 import io.waystation.management.messaging.jms.JmsSubscription;
-import io.waystation.management.messaging.undelete.DeletedObject;
 import io.waystation.webapp.ui.ConsoleView;
 import io.waystation.webapp.ui.RowActions;
 import io.waystation.webapp.ui.messaging.undelete.DeletedDialog;

@@ -1,7 +1,7 @@
 package io.waystation.webapp.ui.messaging.undelete;
 
-import io.waystation.management.messaging.undelete.DeletedObject;
-import io.waystation.management.messaging.undelete.DeletedObject.Kind;
+import io.waystation.internal.call.DeletedObject;
+import io.waystation.internal.call.DeletedObject.Kind;
 import io.waystation.management.messaging.undelete.DeletedObjects;
 import io.waystation.webapp.ui.ConsoleView;
 import io.waystation.webapp.ui.DataGrid;

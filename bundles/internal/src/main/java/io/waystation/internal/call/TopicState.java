@@ -1,7 +1,7 @@
-package io.waystation.management.messaging.summary;
+package io.waystation.internal.call;
 
+import java.util.Collection;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 
 /**
@@ -18,31 +18,21 @@ public record TopicState(
     public static final TopicState UNKNOWN = new TopicState(-1, -1, false, false, 0);
 
     /** Combines the responses of the masters, by topic. */
-    static Map<String, TopicState> of(List<Map<String, String>> tables, boolean areAll) {
+    public static Map<String, TopicState> combine(
+            Collection<TopicCalls.States> parts, boolean areAll) {
         Map<String, TopicState> states = new HashMap<>();
-        Map<String, Long> lags = new HashMap<>();
-        for (Map<String, String> table : tables) {
-            table.forEach((key, value) -> {
-                if (key.contains(" ")) {
-                    lags.merge(key, Long.valueOf(value), Long::sum);
-                    return;
-                }
-                String[] row = value.split(" ", -1);
-                states.merge(
-                        key,
-                        new TopicState(
-                                Long.parseLong(row[0]),
-                                0,
-                                areAll && Boolean.parseBoolean(row[1]),
-                                Boolean.parseBoolean(row[2]),
-                                Long.parseLong(row[3])),
-                        TopicState::plus);
-            });
+        Map<String, Map<String, Long>> lags = new HashMap<>();
+        for (TopicCalls.States part : parts) {
+            part.byTopic().forEach((topic, state) -> states.merge(topic, state, TopicState::plus));
+            for (TopicCalls.Lag lag : part.lags()) {
+                lags.computeIfAbsent(lag.topic(), _ -> new HashMap<>())
+                        .merge(lag.consumerGroup(), lag.messages(), Long::sum);
+            }
         }
-        lags.forEach((reader, lag) ->
-                states.computeIfPresent(
-                        reader.split(" ", 2)[0],
-                        (_, state) -> state.plus(new TopicState(0, lag, true, false, 0))));
+        states.replaceAll((topic, state) -> {
+            long lag = lags.getOrDefault(topic, Map.of()).values().stream().reduce(0L, Math::max);
+            return state.plus(new TopicState(0, lag, areAll, false, 0));
+        });
         return states;
     }
 

@@ -1,13 +1,8 @@
-package io.waystation.management.messaging.retention;
-
-import java.util.Map;
-import java.util.Objects;
-import java.util.function.ToLongFunction;
-import java.util.function.UnaryOperator;
+package io.waystation.internal.call;
 
 /**
- * The retention state of a broker group's master, with previews of {@link RetentionActions#release}
- * and {@link RetentionActions#resume}.
+ * The retention state of a broker group's master, with previews of the {@link RetentionCalls}
+ * {@code release}, {@code resume} and {@code confirm}.
  *
  * @param diskPercent the master's disk usage
  * @param pauseLeftMs the remaining uptime until time-based retention resumes; 0 if it is not paused
@@ -46,28 +41,4 @@ public record RetentionReport(
         long retentionBytes,
         long diskPercentMax,
         long reclaimPendingBytes,
-        long reclaimedBytes) {
-    static RetentionReport of(String group, Map<String, String> fields) {
-        UnaryOperator<String> text = name -> Objects.requireNonNull(fields.get(name), name);
-        ToLongFunction<String> number = name -> Long.parseLong(text.apply(name));
-        return new RetentionReport(
-                group,
-                number.applyAsLong("diskPercent"),
-                number.applyAsLong("pauseLeftMs"),
-                number.applyAsLong("unreadDeleted"),
-                number.applyAsLong("releasePosition"),
-                number.applyAsLong("releaseBytes"),
-                number.applyAsLong("releaseUnread"),
-                text.apply("releaseBacklogs"),
-                number.applyAsLong("resumeUnread"),
-                text.apply("resumeBacklogs"),
-                number.applyAsLong("confirmUnread"),
-                text.apply("confirmBacklogs"),
-                number.applyAsLong("retentionHours"),
-                number.applyAsLong("consumedHours"),
-                number.applyAsLong("retentionBytes"),
-                number.applyAsLong("diskPercentMax"),
-                number.applyAsLong("reclaimPendingBytes"),
-                number.applyAsLong("reclaimedBytes"));
-    }
-}
+        long reclaimedBytes) {}

@@ -1,6 +1,8 @@
-package io.waystation.management.messaging.undelete;
+package io.waystation.internal.call;
 
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
@@ -44,7 +46,22 @@ public record DeletedObject(
         RESTORED
     }
 
-    DeletedObject restored() {
+    /** Returns the id of the deletion at a position of a broker group's log. */
+    public static String id(String brokerGroup, long position) {
+        return brokerGroup + ":" + position;
+    }
+
+    /** Returns the log positions of a topic's or consumer group's deletion, by broker group. */
+    public SortedMap<String, Long> positions() {
+        SortedMap<String, Long> positions = new TreeMap<>();
+        for (String part : partIds()) {
+            int colon = part.lastIndexOf(':');
+            positions.put(part.substring(0, colon), Long.valueOf(part.substring(colon + 1)));
+        }
+        return positions;
+    }
+
+    public DeletedObject restored() {
         return new DeletedObject(
                 id,
                 kind,
@@ -60,7 +77,7 @@ public record DeletedObject(
     }
 
     /** Returns this deletion combined with its later part in another broker group. */
-    DeletedObject plus(DeletedObject part) {
+    public DeletedObject plus(DeletedObject part) {
         return new DeletedObject(
                 id + "+" + part.id,
                 kind,
@@ -76,7 +93,7 @@ public record DeletedObject(
     }
 
     /** Returns the ids of the parts that {@link #plus} has combined. */
-    List<String> partIds() {
+    public List<String> partIds() {
         return List.of(id.split("\\+"));
     }
 }
