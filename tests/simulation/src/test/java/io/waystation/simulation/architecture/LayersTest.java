@@ -249,6 +249,7 @@ class LayersTest {
                             JavaClass.Predicates.resideInAnyPackage("io.waystation.drill.."),
                             JavaClass.Predicates.resideInAnyPackage(
                                     "io.waystation.spi",
+                                    "io.waystation.internal.call",
                                     "io.waystation.internal.file",
                                     "io.waystation.internal.status",
                                     "io.waystation.internal.tls"));
