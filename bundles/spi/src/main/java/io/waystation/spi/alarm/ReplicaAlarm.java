@@ -5,7 +5,6 @@ import io.waystation.spi.Check;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 
 /**
  * A condition on one replica that needs an operator's attention. An alarm is identified by its kind
@@ -26,7 +25,6 @@ public record ReplicaAlarm(
     public static final int TEXT_LENGTH_MAX = 1_000;
 
     private static final String KEY_PREFIX = "waystation.alarm.";
-    private static final String SUBJECTS_PREFIX = "waystation.alarmSubjects.";
     private static final Pattern KIND = Pattern.compile("[A-Z][A-Z0-9_]{0,63}");
     private static final Pattern CONTROL = Pattern.compile("\\p{Cc}");
 
@@ -52,46 +50,23 @@ public record ReplicaAlarm(
         return KEY_PREFIX + kind + "." + subject;
     }
 
-    /** Adds this alarm to a broker's runtime information. */
+    /** Adds this alarm, without its {@link #subjects}, to a broker's runtime information. */
     public void addTo(Map<String, String> runtime) {
         runtime.put(key(), value + " " + message);
-        if (!subjects.isEmpty()) {
-            runtime.put(
-                    SUBJECTS_PREFIX + kind + "." + subject,
-                    subjects.stream()
-                            .map(each ->
-                                    each.kind() + " " + each.value() + " " + printable(each.name()))
-                            .collect(Collectors.joining("\n")));
-        }
     }
 
     /** Returns the alarms that {@link #addTo} has added to a broker's runtime information. */
     public static List<ReplicaAlarm> listIn(Map<String, String> runtime) {
         return runtime.entrySet().stream()
                 .filter(entry -> entry.getKey().startsWith(KEY_PREFIX))
-                .map(entry ->
-                        parse(
-                                entry.getKey().substring(KEY_PREFIX.length()),
-                                entry.getValue(),
-                                runtime))
+                .map(ReplicaAlarm::parse)
                 .toList();
     }
 
-    private static ReplicaAlarm parse(String id, String value, Map<String, String> runtime) {
-        String[] key = id.split("\\.", 2);
-        String[] text = value.split(" ", 2);
-        List<AlarmSubject> subjects =
-                runtime.getOrDefault(SUBJECTS_PREFIX + id, "")
-                        .lines()
-                        .map(ReplicaAlarm::parseSubject)
-                        .toList();
-        return new ReplicaAlarm(key[0], key[1], Long.parseLong(text[0]), text[1], subjects);
-    }
-
-    private static AlarmSubject parseSubject(String line) {
-        String[] fields = line.split(" ", 3);
-        return new AlarmSubject(
-                AlarmSubject.Kind.valueOf(fields[0]), fields[2], Long.parseLong(fields[1]));
+    private static ReplicaAlarm parse(Map.Entry<String, String> entry) {
+        String[] key = entry.getKey().substring(KEY_PREFIX.length()).split("\\.", 2);
+        String[] text = entry.getValue().split(" ", 2);
+        return new ReplicaAlarm(key[0], key[1], Long.parseLong(text[0]), text[1]);
     }
 
     private static String printable(String text) {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.waystation.controller.KeyValues;
+import io.waystation.internal.call.CallCodec;
 import io.waystation.management.Change;
 import io.waystation.management.Resource;
 import io.waystation.management.core.state.JsonMappers;
@@ -20,7 +21,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -213,12 +213,12 @@ final class AlarmOwnersTest {
         assertTrue(SecretEntries.holdsSecret(key, text));
     }
 
-    /** Returns an alarm as it arrives in a replica's runtime information. */
+    /** Returns an alarm as it arrives in a replica's status. */
     private static Alarm raised(
             String kind, String subject, String message, AlarmSubject... subjects) {
-        Map<String, String> runtime = new HashMap<>();
-        new ReplicaAlarm(kind, subject, 1, message, List.of(subjects)).addTo(runtime);
-        return Alarm.raisedBy("g1@n1", ReplicaAlarm.listIn(runtime).getFirst(), 0);
+        ReplicaAlarm sent = new ReplicaAlarm(kind, subject, 1, message, List.of(subjects));
+        return Alarm.raisedBy(
+                "g1@n1", CallCodec.decode(CallCodec.encode(sent), ReplicaAlarm.class), 0);
     }
 
     private static AlarmSubject topic(String name, long messages) {
