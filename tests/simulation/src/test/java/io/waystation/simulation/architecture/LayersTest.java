@@ -241,6 +241,7 @@ class LayersTest {
                             JavaClass.Predicates.resideInAnyPackage(
                                     "io.waystation.internal.alarm",
                                     "io.waystation.spi.alarm",
+                                    "io.waystation.internal.call",
                                     "io.waystation.internal.file",
                                     "io.waystation.spi.text",
                                     "io.waystation.internal.tls",
