@@ -184,6 +184,7 @@ final class JmsConsoleTest {
         awaitAttribute("a-target", "deliveriesMax", 7);
         browser.picture("jms");
         submit(onRow("jms-purge", "queue a-target"), "#selector", "JMSPriority = 4");
+        browser.click("#confirm");
         awaitAttribute("a-target", "depth", 0);
         browser.click(onRow("jms-delete", "queue a-target"));
         browser.click("#confirm");

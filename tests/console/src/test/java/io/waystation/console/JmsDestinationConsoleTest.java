@@ -148,6 +148,7 @@ final class JmsDestinationConsoleTest {
         browser.seeTextGone("#settings", "This destination");
         browser.click("#jms-purge");
         submit("#selector", "JMSType = 'price'");
+        browser.click("#confirm");
         browser.seeText("#depth", "0");
         browser.click("#jms-delete");
         browser.click("#confirm");

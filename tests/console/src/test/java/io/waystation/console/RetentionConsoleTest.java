@@ -164,7 +164,7 @@ final class RetentionConsoleTest {
             browser.click("#purge-topic");
             browser.seeText("body", "40 of them unread");
             browser.picture("topic-purge");
-            browser.click("#confirm");
+            browser.click("#submit");
             browser.seeTextGone("#message-count", "40");
             assertEquals(List.of(), node.bodies("backlog"));
             browser.seeText("#removals", "Purged or released");

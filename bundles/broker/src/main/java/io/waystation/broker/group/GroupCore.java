@@ -18,6 +18,7 @@ import io.waystation.broker.group.state.GroupState;
 import io.waystation.broker.group.state.GroupView;
 import io.waystation.broker.group.state.Overlay;
 import io.waystation.broker.group.state.PendingState;
+import io.waystation.broker.group.state.PurgedStore;
 import io.waystation.internal.store.GroupStore;
 import io.waystation.spi.env.NodeClock;
 import io.waystation.spi.env.NodeEnvironment;
@@ -60,20 +61,21 @@ final class GroupCore {
     /** Loads the state from the store, which blocks. */
     GroupCore(
             GroupSetup setup,
-            GroupStore store,
+            GroupStore stored,
             NodeEnvironment environment,
             SerialExecutor executor,
             GroupListeners listeners,
             Features features) {
         this.setup = setup;
-        this.store = store;
+
         this.environment = environment;
         this.executor = executor;
         this.listeners = listeners;
         clock = environment.clock();
-        pendingState = new PendingState(store);
+        pendingState = new PendingState(stored);
         state = new GroupState(pendingState);
-        state.load(store.state());
+        state.load(stored.state());
+        store = new PurgedStore(stored, state.deletions());
         view = new GroupView(state, store);
         overlay = new Overlay(state, store);
 

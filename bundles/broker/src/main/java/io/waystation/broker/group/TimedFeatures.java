@@ -4,6 +4,7 @@ import io.waystation.broker.group.metadata.RemovalLog;
 import io.waystation.broker.group.pending.OpenTransactions;
 import io.waystation.broker.group.pending.PendingWriter;
 import io.waystation.broker.group.pending.ScheduledMessages;
+import io.waystation.broker.group.retention.Purges;
 import io.waystation.broker.group.retention.RetentionService;
 import io.waystation.broker.group.retention.TrimHold;
 import io.waystation.broker.group.undelete.DeletionHold;
@@ -62,7 +63,8 @@ final class TimedFeatures {
                         core.disk,
                         messages.meter::currentBytes,
                         core.listeners.topics()::broadcastTopics,
-                        core.listeners.retention());
+                        core.listeners.retention(),
+                        new Purges.Undo(metadata.deletions, core.overlay, core.levels::isAtLevel7));
         return new RetentionService(
                 parts,
                 core.setup,
@@ -120,7 +122,8 @@ final class TimedFeatures {
                         metadata.resets,
                         messages.pops,
                         core.listeners.topics(),
-                        retention::recordRest);
+                        retention::recordRest,
+                        retention.purges());
         return new UndeleteService(parts, core.clock, retention.clockGuard(), core.commands);
     }
 

@@ -72,17 +72,30 @@ final class AdminRequests {
         caller.requireAdministrator();
         switch (command(request.get(JmsField.NAME))) {
             case BROWSE ->
-                    new Browser(store, false).page(destination(request).queue(), request, reply);
-            case PURGE -> clients.purge(request, reply);
+                    new Browser(store, Browser.Scope.ALL)
+                            .page(destination(request).queue(), request, reply);
+            case PURGE -> purge(request, reply);
             case PREVIEW_PURGE -> new BulkTransfer(store, request, reply).count();
             case MOVE ->
                     new BulkTransfer(store, request, reply)
                             .moveTo(
                                     catalog.get(JmsAddress.queue(text(request, "target", "")))
                                             .queue());
-            case RETRY -> new BulkTransfer(store, request, reply).retry();
+            case RETRY ->
+                    new BulkTransfer(store, request, reply)
+                            .retry(flag(request, JmsCommand.KEEPS_DUPLICATES));
             default -> reply.with(() -> executeNow(caller, request));
         }
+    }
+
+    private void purge(JmsFields request, Reply reply) {
+        boolean isUndoable = flag(request, JmsCommand.UNDOABLE);
+        if (!isUndoable
+                && !request.has(JmsField.CONTINUATION)
+                && request.get(JmsField.SELECTOR, "").isBlank()) {
+            deleted.discardPurges(destination(request).address());
+        }
+        clients.purge(request, isUndoable ? deleted : null, reply);
     }
 
     private JmsFields executeNow(Caller caller, JmsFields request) {
@@ -208,7 +221,7 @@ final class AdminRequests {
     }
 
     private void delete(JmsFields request) {
-        boolean ifUnused = argument(request, JmsCommand.IF_UNUSED, false).equals(true);
+        boolean ifUnused = flag(request, JmsCommand.IF_UNUSED);
         if (ifUnused && catalog.find(request.get(JmsField.DESTINATION)) == null) {
             return;
         }
@@ -230,7 +243,11 @@ final class AdminRequests {
                 .with(
                         JmsField.PROPERTIES,
                         new HashMap<String, @Nullable Object>(
-                                Map.of("windowMs", Deletion.WINDOW_MS)));
+                                Map.of(
+                                        "windowMs",
+                                        Deletion.WINDOW_MS,
+                                        "keepsPurges",
+                                        deleted.keepsPurges())));
     }
 
     private JmsFields describeDeleted(DeletedDestination item) {
@@ -241,6 +258,7 @@ final class AdminRequests {
         attributes.put("expiresAtMs", item.expiresAtMs());
         attributes.put("messages", item.messages());
         attributes.put("nameInUse", deleted.isNameInUse(item));
+        attributes.put("purge", item.isPurge());
         attributes.put("restoring", item.isRestoring());
         attributes.put("rocketmqTopic", item.link());
         return new JmsFields()
@@ -364,6 +382,10 @@ final class AdminRequests {
             return value;
         }
         throw JmsSetting.outOfRange(name, max);
+    }
+
+    private static boolean flag(JmsFields request, String name) {
+        return argument(request, name, false).equals(true);
     }
 
     private static String text(JmsFields request, String name, String ifAbsent) {

@@ -30,6 +30,7 @@ public final class PropertyLimit {
     private static final List<String> OPTIONAL =
             List.of(
                     PropertyName.CLUSTER,
+                    PropertyName.DLQ_CAUSE,
                     PropertyName.DLQ_ORIGIN_MESSAGE_ID,
                     PropertyName.DLQ_ORIGIN_TOPIC,
                     PropertyName.FIRST_POP_TIME,

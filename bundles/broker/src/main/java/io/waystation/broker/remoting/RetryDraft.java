@@ -4,6 +4,7 @@ import io.waystation.broker.group.format.KeyHash;
 import io.waystation.broker.group.format.MessageDraft;
 import io.waystation.broker.limits.PropertyLimit;
 import io.waystation.internal.store.QueueIndex;
+import io.waystation.wire.message.DeadLetterCause;
 import io.waystation.wire.message.MessageProperties;
 import io.waystation.wire.message.PropertiesWriter;
 import io.waystation.wire.message.PropertyName;
@@ -60,8 +61,11 @@ public final class RetryDraft {
     /**
      * Returns the properties for the retry or dead-letter copy of a message. The delay level is
      * removed, and the topic and id of the original message are added.
+     *
+     * @param cause null for a retry
      */
-    public static PropertiesWriter properties(StoredMessage stored, boolean isDead) {
+    public static PropertiesWriter properties(
+            StoredMessage stored, @Nullable DeadLetterCause cause) {
         var before = stored.propertiesBytes();
         String originTopic = MessageProperties.get(before, PropertyName.RETRY_TOPIC);
         String originId = MessageProperties.get(before, PropertyName.ORIGIN_MESSAGE_ID);
@@ -73,8 +77,9 @@ public final class RetryDraft {
                         .remove(PropertyName.DELAY)
                         .put(PropertyName.RETRY_TOPIC, topic)
                         .put(PropertyName.ORIGIN_MESSAGE_ID, id);
-        if (isDead) {
-            writer.put(PropertyName.DLQ_ORIGIN_TOPIC, topic)
+        if (cause != null) {
+            writer.put(PropertyName.DLQ_CAUSE, cause.name())
+                    .put(PropertyName.DLQ_ORIGIN_TOPIC, topic)
                     .put(PropertyName.DLQ_ORIGIN_MESSAGE_ID, id);
         }
         return writer;

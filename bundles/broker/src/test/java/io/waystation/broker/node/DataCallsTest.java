@@ -100,7 +100,7 @@ public final class DataCallsTest {
         client.ask(RetentionCalls.RESUME, new RetentionCalls.Resume());
         client.ask(RetentionCalls.CONFIRM, new RetentionCalls.Confirm());
         client.ask(PolicyCalls.REPLACE, new PolicyCalls.Replace(POLICIES, 5, "ann"));
-        client.ask(PolicyCalls.PURGE, new PolicyCalls.Purge("T", 0, "ann"));
+        client.ask(PolicyCalls.PURGE, new PolicyCalls.Purge("T", 0, "ann", true));
         client.ask(ScheduledCalls.DISCARD, new ScheduledCalls.Discard(SCHEDULED, "ann"));
         client.ask(TransactionCalls.END, new TransactionCalls.End(OPEN, false));
         client.ask(DeadLetterCalls.REDELIVER, new DeadLetterCalls.Redeliver(LETTER, true));

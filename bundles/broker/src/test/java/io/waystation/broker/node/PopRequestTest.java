@@ -120,6 +120,8 @@ final class PopRequestTest {
         RemotingCommand dead = pullDeadLetters();
         StoredMessage message = only(dead);
         assertEquals("T", message.property("DLQ_ORIGIN_TOPIC"));
+        assertEquals("NOT_ACKNOWLEDGED", message.property("WAYSTATION_DLQ_CAUSE"));
+        assertEquals(2, message.reconsumeTimes());
         assertCode(ResponseCode.POLLING_TIMEOUT, client.call(pop(LONG_MS, 500)));
     }
 

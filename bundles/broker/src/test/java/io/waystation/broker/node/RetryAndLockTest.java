@@ -61,7 +61,9 @@ final class RetryAndLockTest {
         StoredMessage dead = only("%DLQ%g");
         assertEquals("T", dead.property("DLQ_ORIGIN_TOPIC"));
         assertEquals(id, dead.property("DLQ_ORIGIN_MESSAGE_ID"));
+        assertEquals("RETRY_LIMIT", dead.property("WAYSTATION_DLQ_CAUSE"));
         assertCode(0, client.call(sendBack(id, -1, 16)));
+        assertEquals("REJECTED", awaitMessage("%DLQ%g", 1).property("WAYSTATION_DLQ_CAUSE"));
         assertEquals(2, bodies(client.call(pull("g", "%DLQ%g", 0, 0))).size());
         assertCode(17, client.call(pull("g", "%RETRY%g", 0, 0)));
     }

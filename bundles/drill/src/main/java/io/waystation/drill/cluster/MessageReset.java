@@ -63,12 +63,16 @@ record MessageReset(ApiClient node) {
         String query = "?name=" + ApiClient.encoded(topic);
         JsonNode scheduled = node.get("/topics/-/scheduled" + query);
         if (scheduled.path("messages").asLong() > 0) {
-            post("/topics/-/scheduled/discard" + query, positionsOf(scheduled));
+            post(
+                    "/topics/-/scheduled/discard" + query,
+                    Map.of("positions", scheduled.path("positions")));
         }
         JsonNode stored = node.get("/topics/-/purge" + query);
         if (stored.path("messages").asLong() > 0) {
             List<Runnable> releases = releasesOf(topic);
-            post("/topics/-/purge" + query, positionsOf(stored));
+            post(
+                    "/topics/-/purge" + query,
+                    Map.of("positions", stored.path("positions"), "permanent", true));
             releases.forEach(Runnable::run);
         }
         return scheduled.path("messages").asLong() + stored.path("messages").asLong();
@@ -107,10 +111,6 @@ record MessageReset(ApiClient node) {
         }
     }
 
-    private static Map<String, ?> positionsOf(JsonNode preview) {
-        return Map.of("positions", preview.path("positions"));
-    }
-
     /** Purges also the empty ones, for their keys. Returns the messages that consumers held. */
     private long purgeDestinations(String kinds) {
         long held = 0;
@@ -119,7 +119,13 @@ record MessageReset(ApiClient node) {
                 String name = ApiClient.encoded(each.path("name").asText());
                 post(
                         "/jms/" + kinds + "/-/purge?name=" + name,
-                        Map.of("temporary", each.path("temporary"), "acceptLoss", true));
+                        Map.of(
+                                "temporary",
+                                each.path("temporary"),
+                                "permanent",
+                                true,
+                                "acceptLoss",
+                                true));
                 held += each.path("delivering").asLong();
             }
         }

@@ -16,6 +16,7 @@ import java.util.stream.Stream;
  * @param rocketmqTopic the topic that a JMS destination was linked to, or empty. A link grants
  *     access, so an undelete does not restore it
  * @param problem the error that delays the undelete, or empty
+ * @param purge whether only its messages were deleted
  */
 public record DeletedObject(
         String id,
@@ -28,7 +29,8 @@ public record DeletedObject(
         boolean nameInUse,
         List<String> brokerGroups,
         String rocketmqTopic,
-        String problem) {
+        String problem,
+        boolean purge) {
 
     /** What was deleted. */
     public enum Kind {
@@ -73,7 +75,8 @@ public record DeletedObject(
                 nameInUse,
                 brokerGroups,
                 rocketmqTopic,
-                "");
+                "",
+                purge);
     }
 
     /** Returns this deletion combined with its later part in another broker group. */
@@ -89,7 +92,8 @@ public record DeletedObject(
                 nameInUse || part.nameInUse,
                 Stream.concat(brokerGroups.stream(), part.brokerGroups.stream()).toList(),
                 rocketmqTopic,
-                problem.isEmpty() ? part.problem : problem);
+                problem.isEmpty() ? part.problem : problem,
+                purge);
     }
 
     /** Returns the ids of the parts that {@link #plus} has combined. */

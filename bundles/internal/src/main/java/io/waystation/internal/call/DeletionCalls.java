@@ -15,8 +15,9 @@ public final class DeletionCalls {
      * What one broker group can undelete.
      *
      * @param windowMs how long a deletion made now could be undone; 0 if it would be final
+     * @param keepsPurges whether that holds for a purge too
      */
-    public record Deletions(long windowMs, List<DeletedObject> objects) {}
+    public record Deletions(long windowMs, boolean keepsPurges, List<DeletedObject> objects) {}
 
     /** Starts to undo the deletion at a log position. It is listed until that is done. */
     public record Undelete(long position) implements Audited {

@@ -63,14 +63,16 @@ public final class PolicyCalls {
     }
 
     /** Deletes a topic's messages before an {@link Effect#position}, read or not. */
-    public record Purge(String topic, long position, String user) implements Audited {
+    public record Purge(String topic, long position, String user, boolean isPermanent)
+            implements Audited {
         public Purge {
             Checks.user(user);
         }
 
         @Override
         public AuditEntry audit() {
-            return RetentionCalls.audited("purge", topic, "position=" + position);
+            return RetentionCalls.audited(
+                    "purge", topic, "position=" + position + (isPermanent ? " permanent" : ""));
         }
     }
 

@@ -3,6 +3,11 @@ package io.waystation.management.messaging;
 import io.waystation.client.ReceivedMessage;
 import io.waystation.management.ActionContext;
 import io.waystation.management.Resource;
+import io.waystation.wire.message.DeadLetterCause;
+import io.waystation.wire.message.Names;
+import io.waystation.wire.message.PropertyName;
+
+import org.jspecify.annotations.Nullable;
 
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
@@ -10,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * A stored message.
@@ -23,6 +29,7 @@ import java.util.function.Predicate;
  *     isText} false, if it cannot be decompressed
  * @param isText whether the body is text
  * @param isBodyWithheld whether the body is empty because the user may not read it
+ * @param deadLetter null unless it is a dead letter of a consumer group
  */
 public record FoundMessage(
         String topic,
@@ -38,7 +45,33 @@ public record FoundMessage(
         String body,
         boolean isText,
         Map<String, String> properties,
-        boolean isBodyWithheld) {
+        boolean isBodyWithheld,
+        @Nullable DeadLetter deadLetter) {
+
+    /**
+     * Why a message is a dead letter.
+     *
+     * @param attempts the failed deliveries that the broker knows of
+     */
+    public record DeadLetter(DeadLetterCause cause, int attempts) {
+        private static DeadLetter of(ReceivedMessage message) {
+            Map<String, String> properties = message.properties();
+            // A consumer that has used up its attempts can also send the copy itself.
+            boolean isFromConsumer =
+                    properties.containsKey(PropertyName.RETRY_TOPIC)
+                            && !properties.containsKey(PropertyName.DLQ_ORIGIN_TOPIC);
+            return new DeadLetter(
+                    Stream.of(DeadLetterCause.values())
+                            .filter(each ->
+                                    each.name().equals(properties.get(PropertyName.DLQ_CAUSE)))
+                            .findFirst()
+                            .orElse(
+                                    isFromConsumer
+                                            ? DeadLetterCause.RETRY_LIMIT
+                                            : DeadLetterCause.UNKNOWN),
+                    message.attempt() - 1);
+        }
+    }
 
     public static FoundMessage of(ReceivedMessage message) {
         String tag = message.tag();
@@ -57,7 +90,8 @@ public record FoundMessage(
                 body.text(),
                 body.isText(),
                 message.properties(),
-                false);
+                false,
+                Names.isDlqTopic(message.topic()) ? DeadLetter.of(message) : null);
     }
 
     /**
@@ -82,7 +116,8 @@ public record FoundMessage(
                         "",
                         false,
                         properties,
-                        true);
+                        true,
+                        deadLetter);
     }
 
     /**

@@ -78,7 +78,13 @@ public record MessageDraft(
      * body stays compressed.
      */
     public Message withBodyOf(ReceivedMessage stored) {
-        return message(new byte[0]).withBodyOf(stored);
+        return withOrderingKeyOf(stored.properties(), message(new byte[0]).withBodyOf(stored));
+    }
+
+    /** A copy keeps the ordering key, which is a reserved property and so is not in a draft. */
+    static Message withOrderingKeyOf(Map<String, String> stored, Message copy) {
+        String key = stored.get(PropertyName.SHARDING_KEY);
+        return key == null ? copy : copy.withOrderingKey(key);
     }
 
     /** Returns the priority among the properties, or -1 for none. */

@@ -120,7 +120,8 @@ public final class Messages {
         Message message =
                 copy.body() == null && !stored.hasReadableBody()
                         ? copy.withBodyOf(cluster.admin().message(stored.brokerId()))
-                        : copy.message(stored.bodyBytes());
+                        : MessageDraft.withOrderingKeyOf(
+                                stored.properties(), copy.message(stored.bodyBytes()));
         return producer.send(message).id();
     }
 }

@@ -32,7 +32,11 @@ public enum JmsCommand {
      * consumers.
      */
     DELETE_SUBSCRIPTION,
-    /** Reads a page of a queue, like {@link JmsOperation#BROWSE}. */
+    /**
+     * Reads a page of a queue, like {@link JmsOperation#BROWSE}, including the messages that are
+     * {@code HELD}. The scheduled ones follow. They have a {@code DELIVERY_TIME}, which is then
+     * also a part of the cursor.
+     */
     BROWSE,
     /**
      * Deletes the messages of the queue in the request field {@code DESTINATION}, optionally
@@ -47,7 +51,8 @@ public enum JmsCommand {
     MOVE,
     /**
      * Returns dead letters to their original queue or subscription. It has the fields of {@link
-     * #PURGE}.
+     * #PURGE}. The attributes {@code originDeleted}, {@code withoutOrigin} and {@code duplicates}
+     * count the messages that stay.
      */
     RETRY,
     /** Lists the in-doubt XA branches in the response field {@code ITEMS}. */
@@ -139,4 +144,13 @@ public enum JmsCommand {
      * and refuses one that has a subscription or a scheduled message.
      */
     public static final String IF_UNUSED = "ifUnused";
+
+    /**
+     * The flag with which {@link #PURGE} keeps the messages for {@link #UNDELETE}. Without it and
+     * without a selector, the destination's earlier purges become final too.
+     */
+    public static final String UNDOABLE = "undoable";
+
+    /** The flag with which {@link #RETRY} leaves rejected duplicates although it has a selector. */
+    public static final String KEEPS_DUPLICATES = "keepsDuplicates";
 }

@@ -249,6 +249,9 @@ public final class JmsField<T> {
      */
     public static final JmsField<String> REASON = define(119, "REASON", FieldType.TEXT);
 
+    /** True if a consumer or a transaction holds a browsed message. */
+    public static final JmsField<Boolean> HELD = define(130, "HELD", FieldType.FLAG);
+
     /** True if a destination no longer exists. */
     public static final JmsField<Boolean> DELETED = define(120, "DELETED", FieldType.FLAG);
 

@@ -43,6 +43,9 @@ public final class PropertyName {
     public static final String DLQ_ORIGIN_TOPIC = "DLQ_ORIGIN_TOPIC";
     public static final String DLQ_ORIGIN_MESSAGE_ID = "DLQ_ORIGIN_MESSAGE_ID";
 
+    /** The {@link DeadLetterCause} of a dead letter. RocketMQ has no such property. */
+    public static final String DLQ_CAUSE = "WAYSTATION_DLQ_CAUSE";
+
     private static final Set<String> ALL = all();
 
     private PropertyName() {}

@@ -172,7 +172,9 @@ final class Nodes implements AutoCloseable {
                 .map(queue -> queue.required("name").asText())
                 .filter(queue -> queue.startsWith(prefix))
                 .forEach(queue ->
-                        api.post("/jms/queues/" + queue + "/purge", Map.of("acceptLoss", true)));
+                        api.post(
+                                "/jms/queues/" + queue + "/purge",
+                                Map.of("permanent", true, "acceptLoss", true)));
     }
 
     /** Returns how many connections the nodes have closed, of those that have all given labels. */

@@ -2,8 +2,10 @@ package io.waystation.simulation.store;
 
 import io.waystation.internal.store.MessageFinder;
 import io.waystation.internal.store.MessageSink;
+import io.waystation.spi.log.EntryKind;
 
 import java.nio.ByteBuffer;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
@@ -61,6 +63,20 @@ final class SimulatedFinder implements MessageFinder {
 
     @Override
     public long positionAt(long timeMs) {
+        return tables
+                .others
+                .subMap(tables.trimmedPosition, Math.max(tables.trimmedPosition, messageAt(timeMs)))
+                .entrySet()
+                .stream()
+                .filter(each ->
+                        each.getValue().kind() == EntryKind.JMS_PAYLOAD
+                                && each.getValue().storeTimeMs() >= timeMs)
+                .map(Map.Entry::getKey)
+                .findFirst()
+                .orElseGet(() -> messageAt(timeMs));
+    }
+
+    private long messageAt(long timeMs) {
         for (StoredMessage message : visible().values()) {
             if (message.storeTimeMs() >= timeMs) {
                 return message.position();

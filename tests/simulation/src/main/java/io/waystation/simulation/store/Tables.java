@@ -53,7 +53,7 @@ final class Tables {
     }
 
     /** A log entry that is not a message. */
-    record OtherEntry(int kind, ByteBuffer body) {}
+    record OtherEntry(int kind, ByteBuffer body, long storeTimeMs) {}
 
     /** The undo information for one applied frame. */
     private record UndoRecord(
@@ -130,7 +130,10 @@ final class Tables {
             } else {
                 others.put(
                         entries.position(),
-                        new OtherEntry(entries.kind(), ByteBuffer.wrap(bytes(entries.body()))));
+                        new OtherEntry(
+                                entries.kind(),
+                                ByteBuffer.wrap(bytes(entries.body())),
+                                record.storeTimeMs()));
             }
         }
     }

@@ -69,7 +69,8 @@ public final class PurgedTraffic {
                                 .add(WaystationRequestCode.CALL_FIELD, PolicyCalls.PURGE.name())
                                 .withBody(
                                         CallCodec.encode(
-                                                new PolicyCalls.Purge(TOPIC, Long.MAX_VALUE, ""))));
+                                                new PolicyCalls.Purge(
+                                                        TOPIC, Long.MAX_VALUE, "", true))));
         response.release();
         require(response);
     }

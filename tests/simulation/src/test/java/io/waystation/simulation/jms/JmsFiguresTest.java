@@ -124,6 +124,15 @@ final class JmsFiguresTest {
     }
 
     @Test
+    void agesAMessageWithoutATimestampFromItsArrival() {
+        node.advanceTime(4_000);
+        client.send(Requests.message(ORDERS, "unstamped"));
+        node.advanceTime(5_000);
+        client.send(Requests.message(ORDERS, "newer"));
+        assertEquals(5, poll().destinations().get("queue ORDERS").figures().oldestAgeMs() / 1_000);
+    }
+
+    @Test
     void agesADelayedMessageFromItsDeliveryTimeAndCountsExpiry() {
         long dueMs = node.clock.wallMs() + 10_000;
         client.send(

@@ -43,7 +43,9 @@ final class ReclaimedRestoreTest {
             kept.putAll(fill(cluster));
             JsonNode preview = cluster.admin().get("/topics/bulk/purge");
             cluster.admin()
-                    .post("/topics/bulk/purge", Map.of("positions", preview.path("positions")));
+                    .post(
+                            "/topics/bulk/purge",
+                            Map.of("permanent", true, "positions", preview.path("positions")));
             cluster.await("rewritten segments", () -> allHaveSparseSegments(cluster));
             cluster.admin().post("/cluster-backups", Map.of());
             Restores.awaitClusterBackups(cluster, 2);

@@ -73,7 +73,9 @@ final class RetentionOnDiskTest {
             JsonNode preview = cluster.admin().get("/topics/orders/purge");
             cluster.send("kept");
             cluster.admin()
-                    .post("/topics/orders/purge", Map.of("positions", preview.path("positions")));
+                    .post(
+                            "/topics/orders/purge",
+                            Map.of("permanent", true, "positions", preview.path("positions")));
             setAge(cluster, "30d");
             Map<String, Object> backup = Restores.backUpNode(cluster, directory.resolve("backup"));
             setAge(cluster, "1h");

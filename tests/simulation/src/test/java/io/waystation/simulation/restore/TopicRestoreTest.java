@@ -240,7 +240,7 @@ final class TopicRestoreTest {
             node.execute("undelete", "topic", "orders");
             cluster.send("second");
             Instant undeleted = pointInTime(cluster);
-            node.execute("retention", "purge", "orders", "--yes");
+            node.execute("retention", "purge", "orders", "--yes", "--permanent");
             cluster.send("third");
             Instant purged = pointInTime(cluster);
             cluster.send("later");

@@ -109,8 +109,8 @@ record Administration(World world, Random random) {
                 broker.group.result(reply -> policies(broker).previewPurge(topic, reply));
         requestRemoval(broker, topic, true);
         PolicyCalls.Effect effect =
-                broker.group.result(
-                        reply -> policies(broker).purge(topic, preview.position(), "ann", reply));
+                broker.group.result(reply ->
+                        policies(broker).purge(topic, preview.position(), "ann", true, reply));
         assertEquals(
                 List.of(preview.messages(), preview.unread()),
                 List.of((long) broker.observe(), effect.unread()));

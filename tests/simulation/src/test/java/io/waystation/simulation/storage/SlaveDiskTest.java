@@ -88,7 +88,9 @@ final class SlaveDiskTest {
 
             JsonNode preview = cluster.admin().get("/topics/logs/purge");
             cluster.admin()
-                    .post("/topics/logs/purge", Map.of("positions", preview.path("positions")));
+                    .post(
+                            "/topics/logs/purge",
+                            Map.of("permanent", true, "positions", preview.path("positions")));
             cluster.await(
                     "room on all replicas",
                     () ->

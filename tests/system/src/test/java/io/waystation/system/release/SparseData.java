@@ -48,7 +48,7 @@ record SparseData(Deployment nodes) {
                 }
             }
         }
-        nodes.run("retention", "purge", PURGED, "--yes");
+        nodes.run("retention", "purge", PURGED, "--yes", "--permanent");
         for (String node : nodes.nodes()) {
             Deployment.eventually().until(() -> hasSparseSegment(node));
         }

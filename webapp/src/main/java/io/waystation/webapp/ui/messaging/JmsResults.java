@@ -46,6 +46,11 @@ final class JmsResults {
                 .setFlexGrow(0);
         column("jms.destination", JmsMessage::destination);
         column(
+                        "jms.messageState",
+                        message -> view.getTranslation("jms.messageState." + message.state()))
+                .setWidth("7rem")
+                .setFlexGrow(0);
+        column(
                         "messages.body",
                         message ->
                                 message.isBodyWithheld()

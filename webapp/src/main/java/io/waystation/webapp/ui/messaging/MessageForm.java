@@ -7,13 +7,13 @@ import com.vaadin.flow.component.textfield.TextField;
 
 import io.waystation.management.core.connect.Topic;
 import io.waystation.management.messaging.MessageDraft;
+import io.waystation.management.messaging.browse.PropertyLines;
 import io.waystation.webapp.ui.ConsoleView;
 import io.waystation.webapp.ui.Form;
 
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** A dialog for composing a message, or for editing a copy of a message before it is resent. */
@@ -27,6 +27,7 @@ final class MessageForm {
     private final TextArea properties = new TextArea();
     private final TextArea body = new TextArea();
     private final String original;
+    private final String originalTag;
     private final boolean isCopy;
 
     /**
@@ -43,7 +44,8 @@ final class MessageForm {
         topic.setLabel(view.getTranslation("topics.name"));
         topic.setValue(draft.topic());
         tag.setLabel(view.getTranslation("messages.tag"));
-        tag.setValue(draft.tag());
+        originalTag = draft.tag();
+        tag.setValue(originalTag);
         keys.setId("send-key");
         keys.setLabel(view.getTranslation("messages.keys"));
         keys.setHelperText(view.getTranslation("messages.keysHelp"));
@@ -55,11 +57,12 @@ final class MessageForm {
         priority.setId("send-priority");
         priority.setLabel(view.getTranslation("messages.priority"));
         priority.setHelperText(view.getTranslation("messages.priorityHelp"));
-        if (draft.priority() >= 0) {
+        if (draft.priority() >= 0
+                && Integer.toString(draft.priority()).equals(others.get(MessageDraft.PRIORITY))) {
             priority.setValue(draft.priority());
             others.remove(MessageDraft.PRIORITY);
         }
-        properties.setValue(lines(others));
+        properties.setValue(PropertyLines.format(others));
         body.setId("send-body");
         body.setLabel(view.getTranslation("messages.body"));
         body.setMaxHeight("12rem");
@@ -99,11 +102,7 @@ final class MessageForm {
                         "messages.priorityHelp")
                 .check(
                         properties,
-                        () ->
-                                properties
-                                        .getValue()
-                                        .lines()
-                                        .allMatch(line -> line.isBlank() || line.contains("=")),
+                        () -> PropertyLines.isValid(properties.getValue()),
                         "messages.propertiesHelp")
                 .open(
                         "button.send",
@@ -112,33 +111,18 @@ final class MessageForm {
                                         view.getTranslation("messages.sent", send.apply(draft()))));
     }
 
-    static String lines(Map<String, String> properties) {
-        return properties.entrySet().stream()
-                .map(property -> property.getKey() + " = " + property.getValue())
-                .collect(Collectors.joining("\n"));
-    }
-
     private MessageDraft draft() {
         boolean isBodyUnchanged = isCopy && body.getValue().equals(original);
         return new MessageDraft(
                 topic.getValue().strip(),
-                tag.getValue().strip(),
+                tag.getValue().equals(originalTag) ? originalTag : tag.getValue().strip(),
                 Stream.of(keys.getValue().split(" ")).filter(key -> !key.isEmpty()).toList(),
                 properties(),
                 isBodyUnchanged ? null : body.getValue());
     }
 
     private Map<String, String> properties() {
-        Map<String, String> parsed = new TreeMap<>();
-        properties
-                .getValue()
-                .lines()
-                .filter(line -> !line.isBlank())
-                .forEach(line -> {
-                    int at = line.indexOf('=');
-
-                    parsed.put(line.substring(0, at).strip(), line.substring(at + 1).strip());
-                });
+        Map<String, String> parsed = PropertyLines.parse(properties.getValue());
         priority.getOptionalValue()
                 .ifPresent(value -> parsed.put(MessageDraft.PRIORITY, value.toString()));
         return parsed;

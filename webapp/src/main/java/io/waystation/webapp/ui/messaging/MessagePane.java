@@ -2,10 +2,12 @@ package io.waystation.webapp.ui.messaging;
 
 import com.vaadin.flow.component.html.Div;
 import com.vaadin.flow.component.html.H3;
+import com.vaadin.flow.component.html.Paragraph;
 import com.vaadin.flow.component.html.Pre;
 
 import io.waystation.management.messaging.FoundMessage;
 import io.waystation.management.messaging.browse.BodyFormat;
+import io.waystation.management.messaging.browse.PropertyLines;
 import io.waystation.management.messaging.jms.JmsBrowser;
 import io.waystation.management.messaging.jms.JmsMessage;
 import io.waystation.webapp.ui.CopyButton;
@@ -33,6 +35,13 @@ final class MessagePane extends Div {
 
     void show(FoundMessage message) {
         removeAll();
+        FoundMessage.DeadLetter dead = message.deadLetter();
+        if (dead != null) {
+            add(
+                    new H3(getTranslation("jms.deadLetter")),
+                    new Paragraph(
+                            getTranslation("redelivery.cause." + dead.cause(), dead.attempts())));
+        }
         add(new H3(getTranslation("messages.body")));
         Optional<String> text = message.text();
         if (message.isBodyWithheld()) {
@@ -47,7 +56,7 @@ final class MessagePane extends Div {
         }
         add(
                 new H3(getTranslation("messages.properties")),
-                new Pre(MessageForm.lines(new TreeMap<>(message.properties()))));
+                new Pre(PropertyLines.format(new TreeMap<>(message.properties()))));
         note(getTranslation("messages.born", Formats.preciseTime(message.bornAtMs())));
         note(getTranslation("messages.offsetId", message.brokerId()));
         setVisible(true);
@@ -55,6 +64,12 @@ final class MessagePane extends Div {
 
     void show(JmsMessage message) {
         removeAll();
+        if (message.state() != JmsMessage.State.WAITING) {
+            note(
+                    getTranslation(
+                            "jms.messageStateHelp." + message.state(),
+                            Formats.preciseTime(message.dueAtMs())));
+        }
         add(new H3(getTranslation("messages.body")));
         boolean isWhole = message.bodyBytes() <= JmsBrowser.PREVIEW_BYTES_MAX;
         note(
@@ -66,7 +81,7 @@ final class MessagePane extends Div {
         if (message.isBodyWithheld()) {
             note(getTranslation("roles.bodyWithheldHelp"));
         } else {
-            body(message.preview(), message.bodyType().equals("text"), isWhole);
+            body(message.preview(), message.isText(), isWhole);
         }
         JmsMessage.DeadLetter dead = message.deadLetter();
         if (dead != null) {

@@ -2,9 +2,12 @@ package io.waystation.webapp.ui.messaging;
 
 import com.vaadin.flow.component.Component;
 import com.vaadin.flow.component.button.Button;
+import com.vaadin.flow.component.checkbox.Checkbox;
+import com.vaadin.flow.component.html.Paragraph;
 import com.vaadin.flow.component.html.Span;
 import com.vaadin.flow.router.Route;
 
+import io.waystation.internal.call.DeletedObject;
 import io.waystation.internal.call.TopicSummary;
 import io.waystation.management.Action;
 import io.waystation.management.Resource;
@@ -25,12 +28,14 @@ import io.waystation.management.security.quota.Quotas;
 import io.waystation.management.service.Operator;
 import io.waystation.webapp.ui.DataGrid;
 import io.waystation.webapp.ui.DetailView;
+import io.waystation.webapp.ui.Form;
 import io.waystation.webapp.ui.Formats;
 import io.waystation.webapp.ui.Links;
 import io.waystation.webapp.ui.MainLayout;
 import io.waystation.webapp.ui.Panel;
 import io.waystation.webapp.ui.Rows;
 import io.waystation.webapp.ui.chart.Charts;
+import io.waystation.webapp.ui.messaging.undelete.DeletedDialog;
 import io.waystation.webapp.ui.monitoring.AlarmList;
 
 import java.util.ArrayList;
@@ -187,18 +192,28 @@ public final class TopicView extends DetailView<TopicView.Data> {
     private void purge() {
         RetentionEffect effect =
                 operator().feature(TopicRetentionActions.class).previewPurge(name());
-        confirm(
-                "purge-topic",
-                getTranslation("retention.purge", name()),
+        String consequence =
                 new PolicyDialogs(this).describe(effect)
                         + " "
-                        + getTranslation("retention.purgeKeeps"),
-                () -> {
-                    operator()
-                            .feature(TopicRetentionActions.class)
-                            .purge(name(), effect.positions());
-                    refresh();
-                });
+                        + getTranslation("retention.purgeKeeps");
+        String undoable =
+                DeletedDialog.withPurgeNotice(this, DeletedObject.Kind.TOPIC, consequence);
+        Paragraph text = new Paragraph(undoable);
+        Checkbox permanent = DeletedDialog.permanentChoice(this);
+        permanent.addValueChangeListener(event ->
+                text.setText(
+                        event.getValue()
+                                ? getTranslation("undelete.never", consequence)
+                                : undoable));
+        new Form(this, getTranslation("retention.purge", name()))
+                .destructive()
+                .with(text, permanent)
+                .open(
+                        "button.purge-topic",
+                        () ->
+                                operator()
+                                        .feature(TopicRetentionActions.class)
+                                        .purge(name(), effect.positions(), permanent.getValue()));
     }
 
     private void restoreReads() {

@@ -65,7 +65,7 @@ record BacklogRemedy(AlarmRemedies remedies) {
                         effect.unread()),
                 () ->
                         view.inBackground(
-                                () -> retention.purge(topic, effect.positions()),
+                                () -> retention.purge(topic, effect.positions(), true),
                                 view.getTranslation("retention.released")));
     }
 }

@@ -15,20 +15,21 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * A deleted topic or consumer group that can be undeleted. A {@code DELETION} entry and the state
- * table hold it in this layout, which is part of the disk format:
+ * A deleted topic or consumer group, or a purge, that can be undone. A {@code DELETION} entry and
+ * the state table hold it in this layout, which is part of the disk format:
  *
  * <pre>
  * int64  id; an entry that ends here removes the deletion
  * int8   phase: 0 = deleted, 1 = restoring, 2 = restored
  * int64  time
  * int64  held position
- * int8   0 = topic, 1 = consumer group
+ * int8   0 = topic, 1 = consumer group, 2 = purge (from feature level 7)
  * bytes  the settings, as in a TOPIC or CONSUMER_GROUP entry
  * int32  number of offsets, each with:
  *   int64  queue identifier
  *   int64  offset
  * bytes  a consumer group's request modes, each as in a REQUEST_MODE entry
+ * bytes  a purge's end offsets, and then the name and the offsets of each reader
  * </pre>
  *
  * @param id the log position of the first entry for this deletion
@@ -40,7 +41,7 @@ public record Deletion(long id, Phase phase, long timeMs, long heldPosition, Sub
     /** How long a deletion can be undone, and how long its messages are held afterwards. */
     public static final long WINDOW_MS = TimeUnit.HOURS.toMillis(24);
 
-    private static final int FIXED_LENGTH = 3 * Long.BYTES + 2 + Integer.BYTES;
+    private static final int FIXED_LENGTH = 3 * Long.BYTES + 2;
 
     /** The phases of a deletion, in their stored order. */
     public enum Phase {
@@ -92,6 +93,30 @@ public record Deletion(long id, Phase phase, long timeMs, long heldPosition, Sub
         }
     }
 
+    /**
+     * The purged messages of a topic. They stay stored, and are hidden until the purge is undone.
+     *
+     * @param offsets where they begin in each queue
+     * @param ends where they end
+     * @param readers the offsets of the consumer groups that had not read them all
+     */
+    public record OfPurge(
+            TopicSettings topic,
+            Map<Long, Long> offsets,
+            Map<Long, Long> ends,
+            Map<String, Map<Long, Long>> readers)
+            implements Subject {
+        @Override
+        public String name() {
+            return topic.name();
+        }
+    }
+
+    /** Returns the purge if this is one that hides its messages, or else null. */
+    public @Nullable OfPurge activePurge() {
+        return phase == Phase.DELETED && subject instanceof OfPurge purge ? purge : null;
+    }
+
     public Deletion restoring(Subject progress) {
         return new Deletion(id, Phase.RESTORING, timeMs, heldPosition, progress);
     }
@@ -130,7 +155,20 @@ public record Deletion(long id, Phase phase, long timeMs, long heldPosition, Sub
                         ? EntryCodec.groupLength(group.settings)
                                 + group.modes.stream().mapToInt(PopCodec::modeLength).sum()
                         : EntryCodec.SETTINGS_LENGTH_MAX + EntryCodec.textLength(subject.name());
-        return FIXED_LENGTH + own + subject.offsets().size() * 2 * Long.BYTES;
+        if (subject instanceof OfPurge purge) {
+            own +=
+                    length(purge.ends)
+                            + purge.readers.entrySet().stream()
+                                    .mapToInt(each ->
+                                            EntryCodec.textLength(each.getKey())
+                                                    + length(each.getValue()))
+                                    .sum();
+        }
+        return FIXED_LENGTH + own + length(subject.offsets());
+    }
+
+    private static int length(Map<Long, Long> offsets) {
+        return Integer.BYTES + offsets.size() * 2 * Long.BYTES;
     }
 
     public void encode(ByteBuffer out) {
@@ -139,12 +177,21 @@ public record Deletion(long id, Phase phase, long timeMs, long heldPosition, Sub
         switch (subject) {
             case OfTopic topic -> {
                 EntryCodec.putTopic(out.put((byte) 0), topic.settings, false);
-                putOffsets(out);
+                putOffsets(out, subject.offsets());
             }
             case OfGroup group -> {
                 EntryCodec.putGroup(out.put((byte) 1), group.settings, false);
-                putOffsets(out);
+                putOffsets(out, subject.offsets());
                 group.modes.forEach(mode -> PopCodec.putMode(out, mode));
+            }
+            case OfPurge purge -> {
+                EntryCodec.putTopic(out.put((byte) 2), purge.topic, false);
+                putOffsets(out, purge.offsets);
+                putOffsets(out, purge.ends);
+                purge.readers.forEach((group, offsets) -> {
+                    EntryCodec.putText(out, group);
+                    putOffsets(out, offsets);
+                });
             }
         }
     }
@@ -155,14 +202,26 @@ public record Deletion(long id, Phase phase, long timeMs, long heldPosition, Sub
                 List.of(Phase.values()).get(in.get()),
                 in.getLong(),
                 in.getLong(),
-                in.get() == 0
-                        ? new OfTopic(EntryCodec.topic(in), offsets(in))
-                        : new OfGroup(EntryCodec.group(in), offsets(in), modes(in)));
+                switch (in.get()) {
+                    case 0 -> new OfTopic(EntryCodec.topic(in), offsets(in));
+                    case 1 -> new OfGroup(EntryCodec.group(in), offsets(in), modes(in));
+                    default ->
+                            new OfPurge(
+                                    EntryCodec.topic(in), offsets(in), offsets(in), readers(in));
+                });
     }
 
-    private void putOffsets(ByteBuffer out) {
-        out.putInt(subject.offsets().size());
-        subject.offsets().forEach((queue, offset) -> out.putLong(queue).putLong(offset));
+    private static Map<String, Map<Long, Long>> readers(ByteBuffer in) {
+        Map<String, Map<Long, Long>> readers = new TreeMap<>();
+        while (in.hasRemaining()) {
+            readers.put(EntryCodec.text(in), offsets(in));
+        }
+        return readers;
+    }
+
+    private static void putOffsets(ByteBuffer out, Map<Long, Long> offsets) {
+        out.putInt(offsets.size());
+        offsets.forEach((queue, offset) -> out.putLong(queue).putLong(offset));
     }
 
     private static Map<Long, Long> offsets(ByteBuffer in) {

@@ -77,6 +77,11 @@ public final class JmsLog {
         return isEverySiteAtLevel7.getAsBoolean();
     }
 
+    /** Returns the position of the first record that was stored at or after a time. */
+    public long positionAt(long timeMs) {
+        return store.finder().positionAt(timeMs);
+    }
+
     /** Returns the size of the whole store. */
     public long bytesOnDisk() {
         return store.status().bytesOnDisk();

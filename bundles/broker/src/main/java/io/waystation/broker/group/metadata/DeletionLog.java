@@ -99,8 +99,13 @@ public final class DeletionLog {
         batch.endEntry();
     }
 
-    private void keep(BatchBuilder batch, Deletion.Subject subject) {
-        if (Deletion.lengthMax(subject) > LENGTH_MAX) {
+    public static boolean canKeep(Deletion.Subject subject) {
+        return Deletion.lengthMax(subject) <= LENGTH_MAX;
+    }
+
+    /** Records a deletion that is made now. */
+    public void keep(BatchBuilder batch, Deletion.Subject subject) {
+        if (!canKeep(subject)) {
             LOG.warn("Consumer group {} has too many offsets to be undeleted", subject.name());
         } else {
             long id = batch.nextPosition();

@@ -31,7 +31,7 @@ public final class PolicyCommands {
     private final GroupSettings settings;
     private final Scanners scanners;
     private final RetentionPlanner planner;
-    private final RetentionWriter writer;
+    private final Purges purges;
     private final Supplier<RetentionLimits> limits;
     private final CommandDispatcher dispatcher;
 
@@ -40,14 +40,14 @@ public final class PolicyCommands {
             GroupSettings settings,
             Scanners scanners,
             RetentionPlanner planner,
-            RetentionWriter writer,
+            Purges purges,
             Supplier<RetentionLimits> limits,
             CommandDispatcher dispatcher) {
         this.parts = parts;
         this.settings = settings;
         this.scanners = scanners;
         this.planner = planner;
-        this.writer = writer;
+        this.purges = purges;
         this.limits = limits;
         this.dispatcher = dispatcher;
     }
@@ -123,14 +123,23 @@ public final class PolicyCommands {
                 reply);
     }
 
-    /** Deletes a topic's messages before a log position, read or not. Idempotent. */
-    public void purge(String name, long position, String user, Reply<Effect> reply) {
+    /**
+     * Deletes a topic's messages before a log position, read or not. Idempotent.
+     *
+     * @param isPermanent whether to free their space at once, instead of keeping them for an
+     *     undelete
+     */
+    public void purge(
+            String name, long position, String user, boolean isPermanent, Reply<Effect> reply) {
         post(
                 () -> null,
                 () -> {
                     RetentionPlan plan = planPurge(name, position, user);
                     Effect effect = effect(name, plan);
-                    writer.write(plan);
+                    TopicSettings topic = parts.state().topic(name);
+                    if (topic != null) {
+                        purges.write(topic, plan, isPermanent);
+                    }
                     parts.pipeline().completeAfterCommit(reply.with(effect));
                 },
                 reply);

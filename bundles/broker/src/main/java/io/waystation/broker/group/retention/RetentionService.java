@@ -30,6 +30,7 @@ import io.waystation.spi.env.NodeEnvironment;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.EnumSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -60,6 +61,7 @@ public final class RetentionService implements GroupFeature {
     private final UnconfirmedLimits unconfirmed;
     private final RetentionPlanner planner;
     private final RetentionWriter writer;
+    private final Purges purges;
     private final PolicyCommands policies;
     private final KeptForUndelete keptForUndelete;
     private DiskRelief relief;
@@ -90,7 +92,8 @@ public final class RetentionService implements GroupFeature {
             DiskGuard disk,
             Supplier<Function<TopicSettings, Long>> quotaUse,
             Supplier<Set<String>> broadcastTopics,
-            RetentionListener listener) {}
+            RetentionListener listener,
+            Purges.Undo undo) {}
 
     public RetentionService(
             Parts parts,
@@ -116,9 +119,11 @@ public final class RetentionService implements GroupFeature {
         writer =
                 new RetentionWriter(
                         parts, environment, clockGuard, scanners.removals(), alarms, report);
+        purges = new Purges(parts, writer, () -> limits().bytesOverWarning() > 0);
+        holds.put("purged messages", purges::firstNeeded, EnumSet.of(TrimHold.Step.TRIM));
         policies =
                 new PolicyCommands(
-                        parts, settings, scanners, planner, writer, this::limits, dispatcher);
+                        parts, settings, scanners, planner, purges, this::limits, dispatcher);
         keptForUndelete = new KeptForUndelete(scanners.queues());
         ages = new MessageAges(parts.view);
         relief = new DiskRelief(parts, clock);
@@ -126,6 +131,10 @@ public final class RetentionService implements GroupFeature {
 
     public TrimHolds holds() {
         return holds;
+    }
+
+    public Purges purges() {
+        return purges;
     }
 
     public ClockGuard clockGuard() {
@@ -329,6 +338,9 @@ public final class RetentionService implements GroupFeature {
             return;
         }
         writer.checkpointIfDue(hasAgeLimit());
+        if (exact.bytesOverWarning() > 0 && purges.releaseSpace()) {
+            return;
+        }
         long positionMax = unconfirmed.positionMax(exact);
         RetentionLimits limits =
                 clockGuard.isPaused() ? exact.in(RetentionLimits.Mode.PAUSED) : exact;

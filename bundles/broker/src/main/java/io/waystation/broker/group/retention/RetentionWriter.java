@@ -106,19 +106,19 @@ final class RetentionWriter {
             writeReclaim(plan);
             return;
         }
+        int queues = Math.min(plan.cuts().firstOffsets.size(), QUEUES_PER_ENTRY_MAX);
+        write(plan, ReclaimEntry.length(queues), () -> writeReclaim(plan));
+    }
+
+    /** Accounts for a plan whose cuts the caller appends, in an entry of the given length. */
+    void write(RetentionPlan plan, int length, Runnable appendCuts) {
         Removals removals = counter.count(plan);
         Runnable reported = report.reportTask(plan, removals);
-        int queues = Math.min(plan.cuts().firstOffsets.size(), QUEUES_PER_ENTRY_MAX);
-        record(
-                removals,
-                Long.BYTES
-                        + ReclaimEntry.length(queues)
-                        + CHECKPOINT_ROOM
-                        + BatchRecord.ENTRY_HEADER_LENGTH);
+        record(removals, Long.BYTES + length + CHECKPOINT_ROOM + BatchRecord.ENTRY_HEADER_LENGTH);
         if (plan.trimPosition() != NO_TRIM) {
             append(EntryKind.TRIM, Long.BYTES, out -> out.putLong(plan.trimPosition()));
         }
-        writeReclaim(plan);
+        appendCuts.run();
         long total = unreadWritten + removals.unread().messages();
         afterCommit(() -> {
             unreadDeleted = total;
@@ -177,7 +177,7 @@ final class RetentionWriter {
         write(new ReclaimEntry(0, position, Map.of()));
     }
 
-    private void write(ReclaimEntry entry) {
+    void write(ReclaimEntry entry) {
         append(EntryKind.RECLAIM, entry.length(), entry::encode);
         afterCommit(() -> {});
     }

@@ -10,6 +10,7 @@ import io.waystation.internal.store.StateTable;
 import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -17,6 +18,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 
 /**
@@ -30,6 +32,19 @@ public final class DeletionState {
 
     /** The ids of the deletions that hold {@link #topics}, by name. Each list is newest first. */
     private final Map<String, List<Long>> idsByTopic = new ConcurrentHashMap<>();
+
+    /** The end offsets of the active purges, by queue identifier. */
+    private final Map<Long, List<Long>> purgeEnds = new ConcurrentHashMap<>();
+
+    boolean hasPurges() {
+        return !purgeEnds.isEmpty();
+    }
+
+    /** Returns the offset before which purges hide a queue's messages, or 0. */
+    long purgedBefore(long queue) {
+        List<Long> ends = hasPurges() ? purgeEnds.get(queue) : null;
+        return ends == null ? 0 : Collections.max(ends);
+    }
 
     /** Returns the ids of the deletions from which a topic can be undeleted, newest first. */
     List<Long> idsOfTopic(String name) {
@@ -64,7 +79,9 @@ public final class DeletionState {
                 ByteBuffer.allocate(1 + Long.BYTES).put(StateKeys.DELETION).putLong(id).array();
         if (body.remaining() == Long.BYTES) {
             changes.delete(key);
-            forgetTopic(byId.remove(id));
+            Deletion removed = byId.remove(id);
+            forgetTopic(removed);
+            changePurgeEnds(removed, List::remove);
         } else {
             changes.put(key, EntryCodec.bytes(body));
             put(Deletion.decode(body));
@@ -73,6 +90,8 @@ public final class DeletionState {
 
     private void put(Deletion deletion) {
         Deletion previous = byId.put(deletion.id(), deletion);
+        changePurgeEnds(deletion, List::add);
+        changePurgeEnds(previous, List::remove);
         TopicSettings topic = deletion.deletedTopic();
         if (topic == null) {
             forgetTopic(previous);
@@ -84,6 +103,18 @@ public final class DeletionState {
                             .distinct()
                             .sorted(Comparator.reverseOrder())
                             .toList());
+        }
+    }
+
+    private void changePurgeEnds(@Nullable Deletion deletion, BiConsumer<List<Long>, Long> change) {
+        Deletion.OfPurge purge = deletion == null ? null : deletion.activePurge();
+        if (purge != null) {
+            purge.ends()
+                    .forEach((queue, end) -> {
+                        List<Long> ends = new ArrayList<>(purgeEnds.getOrDefault(queue, List.of()));
+                        change.accept(ends, end);
+                        purgeEnds.compute(queue, (_, _) -> ends.isEmpty() ? null : ends);
+                    });
         }
     }
 

@@ -133,6 +133,12 @@ public final class GroupView {
         return store.queue(queue);
     }
 
+    /** Returns the index of a queue, including the messages of purges that can be undone. */
+    public QueueIndex queueWithPurged(long queue) {
+        QueueIndex index = store.queue(queue);
+        return index instanceof PurgedQueue purged ? purged.stored() : index;
+    }
+
     public StoredQueues queues() {
         return new StoredQueues(state, store);
     }

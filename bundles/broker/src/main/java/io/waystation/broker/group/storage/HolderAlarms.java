@@ -167,7 +167,7 @@ final class HolderAlarms {
         return backlog.subject.startsWith(GROUP)
                 ? "If the group is no longer used, run 'waystation group delete %s'."
                         .formatted(consumerGroup(first))
-                : "If nobody needs them, run 'waystation retention purge %s'."
+                : "If nobody needs them, run 'waystation retention purge %s --permanent'."
                         .formatted(first.name());
     }
 

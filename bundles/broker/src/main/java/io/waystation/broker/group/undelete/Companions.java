@@ -29,6 +29,10 @@ final class Companions {
         Map<Long, List<Deletion>> families = new TreeMap<>();
         Map<String, List<Deletion>> owners = new HashMap<>();
         for (Deletion deletion : deletions) {
+            if (deletion.subject() instanceof Deletion.OfPurge) {
+                families.put(deletion.id(), List.of(deletion));
+                continue;
+            }
             String name = deletion.subject().name();
             boolean isGroup = deletion.subject() instanceof Deletion.OfGroup;
             List<Deletion> owner =

@@ -49,16 +49,28 @@ final class Restorer {
         switch (deletion.subject()) {
             case Deletion.OfGroup group -> restoreGroup(deletion, group, outcome);
             case Deletion.OfTopic topic -> advanceTopic(deletion, topic, outcome);
+            case Deletion.OfPurge purge -> restorePurge(deletion, purge, outcome);
         }
     }
 
+    /** The messages are visible again in this phase, so only their readers have to return. */
+    private void restorePurge(Deletion deletion, Deletion.OfPurge purge, Completion outcome) {
+        Map<String, Map<Long, Long>> readers = new TreeMap<>(purge.readers());
+        readers.keySet().retainAll(overlay.consumerGroups(purge.topic()));
+        Completion barrier =
+                new CompletionBarrier(
+                        1 + readers.size(), then(() -> finish(deletion, outcome), outcome));
+        readers.forEach((group, offsets) -> reset(group, offsets, barrier));
+        barrier.committed();
+    }
+
+    private void finish(Deletion deletion, Completion outcome) {
+        parts.log().put(open(deletion), deletion.restored(clock.wallMs()));
+        pipeline.complete(outcome);
+    }
+
     private void restoreGroup(Deletion deletion, Deletion.OfGroup group, Completion outcome) {
-        Runnable finish =
-                () -> {
-                    BatchBuilder batch = open(deletion);
-                    parts.log().put(batch, deletion.restored(clock.wallMs()));
-                    pipeline.complete(outcome);
-                };
+        Runnable finish = () -> finish(deletion, outcome);
         // The settings come last, so that no consumer finds the group without its offsets.
         Runnable create = () -> parts.topics().putGroup(group.settings(), then(finish, outcome));
         Completion barrier = new CompletionBarrier(1 + group.modes().size(), then(create, outcome));

@@ -17,7 +17,7 @@ public interface UndeleteCommands {
      *
      * @param windowMs how long a deletion made now could be undone; 0 if it would be final
      */
-    record Listing(long windowMs, List<Item> items) {}
+    record Listing(long windowMs, boolean keepsPurges, List<Item> items) {}
 
     /**
      * A deletion, which includes the retry and dead-letter topics that were deleted with it.

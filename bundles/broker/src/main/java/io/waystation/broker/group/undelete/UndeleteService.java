@@ -15,6 +15,7 @@ import io.waystation.broker.group.metadata.TopicWriter;
 import io.waystation.broker.group.pop.PopCommands;
 import io.waystation.broker.group.produce.SendWriter;
 import io.waystation.broker.group.retention.ClockGuard;
+import io.waystation.broker.group.retention.Purges;
 import io.waystation.broker.group.state.DeletionState;
 import io.waystation.broker.group.state.GroupView;
 import io.waystation.broker.group.state.Overlay;
@@ -71,7 +72,8 @@ public final class UndeleteService implements UndeleteCommands, GroupFeature {
             ResetLog resets,
             PopCommands pops,
             TopicListener listener,
-            Consumer<TopicSettings> beforeFinal) {}
+            Consumer<TopicSettings> beforeFinal,
+            Purges purges) {}
 
     public UndeleteService(
             Parts parts, NodeClock clock, ClockGuard clockGuard, CommandDispatcher dispatcher) {
@@ -89,6 +91,7 @@ public final class UndeleteService implements UndeleteCommands, GroupFeature {
                         reply.done(
                                 new Listing(
                                         Deletion.WINDOW_MS,
+                                        parts.purges.canBeUndone(),
                                         families().values().stream().map(this::item).toList())),
                 reply);
     }
@@ -148,10 +151,25 @@ public final class UndeleteService implements UndeleteCommands, GroupFeature {
         if (deletion == null) {
             return new Refusal(Refusal.Reason.OVER, "the deletion can no longer be undone");
         }
+        if (deletion.activePurge() != null && isSuperseded(deletion)) {
+            return new Refusal(
+                    Refusal.Reason.INVALID, "undo the topic's later purge or deletion first");
+        }
         TopicSettings topic = deletion.deletedTopic();
         return topic != null && parts.overlay.topic(topic.name()) == null
                 ? parts.topics.checkNewTopic(topic.name())
                 : null;
+    }
+
+    private boolean isSuperseded(Deletion purge) {
+        String name = purge.subject().name();
+        TopicSettings topic = parts.overlay.topic(name);
+        return topic == null
+                || purge.topicNumbers().noneMatch(number -> number == topic.number())
+                || state.all().tailMap(purge.id(), false).values().stream()
+                        .map(Deletion::activePurge)
+                        .anyMatch(
+                                later -> later != null && later.topic().number() == topic.number());
     }
 
     private void resume() {
@@ -214,6 +232,7 @@ public final class UndeleteService implements UndeleteCommands, GroupFeature {
             }
             parts.beforeFinal.accept(topic);
         }
+        parts.purges.release(deletion);
         parts.log.remove(deletion.id());
     }
 

@@ -1,5 +1,6 @@
 package io.waystation.broker.jms.queue;
 
+import io.waystation.broker.jms.queue.Scan.Position;
 import io.waystation.broker.jms.selector.Selector;
 import io.waystation.wire.jms.JmsError;
 import io.waystation.wire.jms.JmsField;
@@ -8,6 +9,7 @@ import io.waystation.wire.jms.JmsFields;
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Set;
@@ -17,28 +19,39 @@ import java.util.TreeMap;
 public final class Browser {
     private static final int SLICE_ROWS = 1024;
     private static final int DEFAULT_PAGE_SIZE = 100;
+    private static final Comparator<Position> ORDER =
+            Comparator.comparingLong(Position::dueMs).thenComparingLong(Position::order);
 
     private final QueueStore store;
-    private final boolean showsDelivered;
+    private final Scope scope;
 
-    /**
-     * Creates a browser of the available messages.
-     *
-     * @param showsDelivered whether it also shows those that consumers have not acknowledged
-     */
-    public Browser(QueueStore store, boolean showsDelivered) {
-        this.showsDelivered = showsDelivered;
+    /** The messages that a browser shows. */
+    public enum Scope {
+        AVAILABLE,
+        /** Also those that consumers have not acknowledged. */
+        UNACKNOWLEDGED,
+        /** Also those in XA branches and, after all others, the scheduled ones. */
+        ALL
+    }
+
+    public Browser(QueueStore store, Scope scope) {
+        this.scope = scope;
         this.store = store;
     }
 
     /** Executes a {@code BROWSE} request. */
     public void page(Subscription queue, JmsFields request, Reply reply) {
         int size = Math.clamp(request.get(JmsField.COUNT, DEFAULT_PAGE_SIZE), 0, SLICE_ROWS);
+        long order = request.get(JmsField.CURSOR, 0L);
+        Position from =
+                scope == Scope.ALL && request.has(JmsField.DELIVERY_TIME)
+                        ? new Position(true, request.get(JmsField.DELIVERY_TIME), order)
+                        : Position.available(order);
         // One more match than the page holds shows whether another page follows.
         Scan scan =
                 new Scan(
                         queue.id(),
-                        Scan.Position.available(request.get(JmsField.CURSOR, 0L)),
+                        from,
                         Selector.parse(request.get(JmsField.SELECTOR, "")),
                         Set.of(),
                         size + 1);
@@ -48,27 +61,30 @@ public final class Browser {
     }
 
     private JmsFields describe(Subscription queue, Scan scan, Scan.Result result, int size) {
-        NavigableMap<Long, QueuedMessage> delivered = new TreeMap<>();
-        Long next = result.next() == null ? null : result.next().order();
-        if (showsDelivered) {
+        NavigableMap<Position, QueuedMessage> held = new TreeMap<>(ORDER);
+        Position next = result.next();
+        if (scope != Scope.AVAILABLE && !scan.from().isScheduled()) {
             queue.held.tailMap(scan.from().order()).values().stream()
                     .limit(SLICE_ROWS)
-                    .forEach(message -> delivered.put(message.order(), message));
+                    .forEach(message -> held.put(Position.available(message.order()), message));
         }
-        if (delivered.size() == SLICE_ROWS && (next == null || delivered.lastKey() < next)) {
-            next = delivered.lastKey();
+        if (held.size() == SLICE_ROWS && (next == null || held.lastKey().order() < next.order())) {
+            next = held.lastKey();
         }
-        NavigableMap<Long, QueuedMessage> candidates = new TreeMap<>(delivered);
-        candidates.keySet().removeIf(queue.inBranches::contains);
-        result.matches().forEach(match -> candidates.put(match.message().order(), match.message()));
+        NavigableMap<Position, QueuedMessage> candidates = new TreeMap<>(held);
+        if (scope != Scope.ALL) {
+            candidates.keySet().removeIf(each -> queue.inBranches.contains(each.order()));
+        }
+        result.matches().forEach(match -> candidates.put(match.position(), match.message()));
         List<JmsFields> items = new ArrayList<>();
         JmsFields response = new JmsFields().with(JmsField.ITEMS, items);
         WorkBudget budget = new WorkBudget();
-        for (QueuedMessage message :
-                (next == null ? candidates : candidates.headMap(next)).values()) {
+        for (var candidate : (next == null ? candidates : candidates.headMap(next)).entrySet()) {
             if (items.size() >= size || budget.isSpent()) {
-                return response.with(JmsField.CURSOR, message.order());
+                return withCursor(response, candidate.getKey());
             }
+            QueuedMessage message = candidate.getValue();
+            boolean isHeld = held.containsKey(candidate.getKey());
             byte[] envelope =
                     message.isExpired(store.clock().wallMs())
                             ? null
@@ -77,16 +93,26 @@ public final class Browser {
                 continue;
             }
             budget.spend(envelope.length);
-            if (!delivered.containsKey(message.order())
-                    || selects(scan, message, envelope, budget)) {
+            if (!isHeld || selects(scan, message, envelope, budget)) {
                 items.add(
-                        new JmsFields()
+                        withCursor(new JmsFields(), candidate.getKey())
                                 .with(JmsField.MESSAGE, message.annotate(envelope))
                                 .with(JmsField.DELIVERY_COUNT, message.deliveryCount())
-                                .with(JmsField.CURSOR, message.order()));
+                                .with(JmsField.HELD, isHeld && scope == Scope.ALL ? true : null));
             }
         }
-        return response.with(JmsField.CURSOR, next);
+        if (next == null
+                && scope == Scope.ALL
+                && !scan.from().isScheduled()
+                && queue.counters.scheduled > 0) {
+            next = new Position(true, 0, 0);
+        }
+        return next == null ? response : withCursor(response, next);
+    }
+
+    private static JmsFields withCursor(JmsFields fields, Position position) {
+        return fields.with(JmsField.CURSOR, position.order())
+                .with(JmsField.DELIVERY_TIME, position.isScheduled() ? position.dueMs() : null);
     }
 
     private static boolean selects(
@@ -100,7 +126,7 @@ public final class Browser {
      * has left the queue.
      */
     public @Nullable QueuedMessage at(Subscription queue, long cursor) {
-        QueuedMessage delivered = showsDelivered ? queue.held.get(cursor) : null;
+        QueuedMessage delivered = scope == Scope.AVAILABLE ? null : queue.held.get(cursor);
         return delivered == null ? store.available().find(queue, cursor) : delivered;
     }
 

@@ -7,7 +7,11 @@ import io.waystation.wire.jms.JmsError;
 import io.waystation.wire.jms.JmsField;
 import io.waystation.wire.jms.JmsFields;
 
+import org.jspecify.annotations.Nullable;
+
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -33,6 +37,7 @@ public final class BulkTransfer {
     private final Destination source;
     private final Selector selector;
     private final long arrivedBefore;
+    private final Map<String, Long> stayed = new HashMap<>();
     private long subscriptionId;
     private int tableIndex;
     private long dueMs;
@@ -58,12 +63,26 @@ public final class BulkTransfer {
         }
     }
 
-    /** Deletes the messages, and passes each to a listener first. */
-    public void purge(Consumer<QueuedMessage> onPurge) {
+    /**
+     * Deletes the messages, and passes each to a listener first.
+     *
+     * @param kept where they stay for an undelete; null if the purge is permanent
+     */
+    public void purge(Consumer<QueuedMessage> onPurge, @Nullable DeletedDestinations kept) {
         run((subscription, message) -> {
             onPurge.accept(message);
+            Subscription keeper = kept == null ? null : kept.keeperOf(subscription, arrivedBefore);
             take(subscription, message);
-            store.queues().remove(subscription, message);
+            if (keeper == null) {
+                store.queues().remove(subscription, message);
+            } else {
+                store.queues()
+                        .transferTaken(
+                                subscription,
+                                message,
+                                keeper,
+                                isScheduled() ? dueMs : Queues.AVAILABLE);
+            }
         });
     }
 
@@ -84,14 +103,21 @@ public final class BulkTransfer {
     /**
      * Moves each message back to the subscription from which it was dead-lettered or moved. A
      * message stays in place if that subscription has been deleted. Without a selector, so does one
-     * that a client has rejected as a duplicate.
+     * that a client has rejected as a duplicate. The response counts those that stay, by cause.
+     *
+     * @param keepsDuplicates whether duplicates stay even with a selector
      */
-    public void retry() {
+    public void retry(boolean keepsDuplicates) {
         run((subscription, message) -> {
             Subscription origin = store.catalog().liveSubscription(message.origin());
             DeadLetter cause = message.deadLetter();
             boolean isDuplicate = cause != null && cause.reason() == DeadLetter.Reason.DUPLICATE;
-            if (origin != null && !(isDuplicate && selector.matchesAll())) {
+            if (origin == null) {
+                stayed.merge(
+                        message.origin() == 0 ? "withoutOrigin" : "originDeleted", 1L, Long::sum);
+            } else if (isDuplicate && (keepsDuplicates || selector.matchesAll())) {
+                stayed.merge("duplicates", 1L, Long::sum);
+            } else {
                 move(subscription, message, origin);
             }
         });
@@ -167,6 +193,7 @@ public final class BulkTransfer {
         }
         return new JmsFields()
                 .with(JmsField.COUNT, count)
+                .with(JmsField.PROPERTIES, new HashMap<String, @Nullable Object>(stayed))
                 .with(
                         JmsField.CONTINUATION,
                         new long[] {arrivedBefore, subscriptionId, tableIndex, dueMs, order});

@@ -451,7 +451,7 @@ public final class Catalog {
         holders.put(holder.id(), holder);
     }
 
-    private Subscription create(Destination destination, SubscriptionSpec spec) {
+    Subscription create(Destination destination, SubscriptionSpec spec) {
         Subscription subscription = new Subscription(rows.nextId(), destination, spec);
         rows.insert(
                 Table.SUBSCRIPTION.key(subscription.id()),

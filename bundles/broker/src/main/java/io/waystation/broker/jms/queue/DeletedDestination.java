@@ -11,24 +11,38 @@ import io.waystation.broker.jms.store.RowWriter;
  * @param subscription the name of a durable subscription that was deleted without its topic; empty
  *     if the whole destination was deleted
  * @param link the RocketMQ topic that the destination was linked to, or an empty string
+ * @param purge the id of the purge whose messages the holder's subscriptions have; 0 for a deletion
  */
 public record DeletedDestination(
         Destination holder,
         long deletedAtMs,
         String subscription,
         String link,
-        boolean isRestoring) {
+        boolean isRestoring,
+        long purge) {
 
     static DeletedDestination read(Destination holder, Row row) {
-        return new DeletedDestination(holder, row.number(), row.text(), row.text(), row.flag());
+        return new DeletedDestination(
+                holder,
+                row.number(),
+                row.text(),
+                row.text(),
+                row.flag(),
+                row.hasMore() ? row.number() : 0);
     }
 
     RowWriter toRow() {
-        return new RowWriter().number(deletedAtMs).text(subscription).text(link).flag(isRestoring);
+        RowWriter row =
+                new RowWriter().number(deletedAtMs).text(subscription).text(link).flag(isRestoring);
+        return isPurge() ? row.number(purge) : row;
+    }
+
+    public boolean isPurge() {
+        return purge != 0;
     }
 
     DeletedDestination restoring(boolean isOn) {
-        return new DeletedDestination(holder, deletedAtMs, subscription, link, isOn);
+        return new DeletedDestination(holder, deletedAtMs, subscription, link, isOn, purge);
     }
 
     public long expiresAtMs() {

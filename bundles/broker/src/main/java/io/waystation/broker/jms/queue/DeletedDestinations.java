@@ -21,6 +21,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 
 /**
  * Keeps deleted destinations and durable subscriptions, and undeletes them. Their rows stay as they
@@ -29,6 +30,9 @@ import java.util.function.BooleanSupplier;
  * <p>An undeleted subscription joins the destination that now has the name. If a <em>successor</em>
  * has taken its place there, the messages move to the successor in the background. They keep their
  * sort keys, and so precede the newer ones.
+ *
+ * <p>A purge moves messages to a deleted twin of their subscription, whose successor is the
+ * original.
  */
 public final class DeletedDestinations {
 
@@ -73,7 +77,7 @@ public final class DeletedDestinations {
     /** Deletes a destination that has neither consumers nor, any longer, the given link. */
     public void delete(Destination destination, String link) {
         if (!destination.address().isTemporary()) {
-            keep(destination, List.copyOf(destination.subscriptions), "", link);
+            keep(destination, List.copyOf(destination.subscriptions), "", link, 0);
         }
         catalog.delete(destination);
     }
@@ -82,10 +86,46 @@ public final class DeletedDestinations {
     public void delete(Subscription subscription) {
         Destination topic = subscription.destination();
         if (subscription.consumers == 0 && !topic.address().isTemporary()) {
-            keep(topic, List.of(subscription), subscription.spec().key().name(), "");
+            keep(topic, List.of(subscription), subscription.spec().key().name(), "", 0);
         } else {
             catalog.unsubscribe(subscription);
         }
+    }
+
+    /** Returns whether a purge that is made now could be undone. */
+    public boolean keepsPurges() {
+        return catalog.gate().isOpenForLevel7() && !store.payloads().isDiskFull();
+    }
+
+    /**
+     * Returns the subscription that keeps what a purge takes from another, or null if none does.
+     */
+    @Nullable Subscription keeperOf(Subscription source, long purge) {
+        if (!keepsPurges()
+                || source.destination().address().isTemporary()
+                || !source.spec().key().isDurable()) {
+            return null;
+        }
+        Destination holder =
+                from(purge).stream()
+                        .filter(each -> each.purge() == purge && !each.isRestoring())
+                        .map(DeletedDestination::holder)
+                        .findFirst()
+                        .orElseGet(() -> keep(source.destination(), List.of(), "", "", purge));
+        // A purge finishes one subscription before it begins the next.
+        return !holder.subscriptions.isEmpty()
+                        && holder.subscriptions.getLast().spec().equals(source.spec())
+                ? holder.subscriptions.getLast()
+                : catalog.create(holder, source.spec());
+    }
+
+    /** Makes the earlier purges of a destination final. */
+    public void discardPurges(JmsAddress address) {
+        byId.values().stream()
+                .filter(each -> each.isPurge() && !each.isRestoring())
+                .filter(each -> each.holder().address().equals(address))
+                .toList()
+                .forEach(this::discard);
     }
 
     public boolean isNameInUse(DeletedDestination deleted) {
@@ -104,8 +144,10 @@ public final class DeletedDestinations {
         holder.subscriptions.forEach(this::requireCompatibleSuccessor);
         List<Subscription> returning =
                 holder.subscriptions.stream().filter(each -> successor(each) == null).toList();
+        boolean restoresSettings =
+                deleted.isPurge() ? !isNameInUse(deleted) : deleted.subscription().isEmpty();
         Destination destination = catalog.reinstate(holder, returning);
-        if (deleted.subscription().isEmpty()) {
+        if (restoresSettings) {
             catalog.configure(destination, holder.ownSettings());
         }
         returning.forEach(store.queues()::resumeTimers);
@@ -130,23 +172,27 @@ public final class DeletedDestinations {
         return budget.isSpent();
     }
 
-    private void keep(Destination of, List<Subscription> subscriptions, String name, String link) {
-        save(
-                new DeletedDestination(
-                        catalog.withdraw(of, subscriptions),
-                        store.clock().wallMs(),
-                        name,
-                        link,
-                        false));
+    private Destination keep(
+            Destination of,
+            List<Subscription> subscriptions,
+            String name,
+            String link,
+            long purge) {
+        Destination holder = catalog.withdraw(of, subscriptions);
+        save(new DeletedDestination(holder, store.clock().wallMs(), name, link, false, purge));
+        return holder;
     }
 
     private @Nullable Subscription successor(Subscription deleted) {
         JmsAddress address = deleted.destination().address();
-        if (!address.isQueue()) {
+        if (!address.isQueue() && !deleted.spec().isSchedule()) {
             return catalog.subscription(deleted.spec().key());
         }
-        Destination queue = catalog.find(address);
-        return queue == null ? null : queue.queue();
+        return Stream.ofNullable(catalog.find(address))
+                .flatMap(destination -> destination.subscriptions.stream())
+                .filter(each -> each.spec().key().equals(deleted.spec().key()))
+                .findFirst()
+                .orElse(null);
     }
 
     private void requireCompatibleSuccessor(Subscription deleted) {
@@ -182,7 +228,10 @@ public final class DeletedDestinations {
             // Messages of open transactions follow when those end.
             if (source.usedBytes() == 0) {
                 catalog.unsubscribe(source);
-                rows.insert(Table.SUCCESSOR.key(source.id()), new RowWriter().number(target.id()));
+                if (!deleted.isPurge()) {
+                    rows.insert(
+                            Table.SUCCESSOR.key(source.id()), new RowWriter().number(target.id()));
+                }
             }
         }
         if (deleted.holder().subscriptions.isEmpty()) {
@@ -196,12 +245,17 @@ public final class DeletedDestinations {
         }
         List<QueuedMessage> available = store.available().from(source.id(), 0, SLICE_ROWS);
         for (int i = 0; i < available.size() && !budget.isSpent(); i++) {
-            store.queues().transfer(source, available.get(i), target);
+            store.queues().take(source, available.get(i));
+            store.queues().transferTaken(source, available.get(i), target, Queues.AVAILABLE);
             budget.spend(available.get(i).bytes());
         }
         List<Row> scheduled = rows.first(Table.SCHEDULED.key(source.id()), SLICE_ROWS);
         for (int i = 0; i < scheduled.size() && !budget.isSpent(); i++) {
-            budget.spend(store.queues().transferScheduled(source, scheduled.get(i), target));
+            Row row = scheduled.get(i);
+            QueuedMessage message = QueuedMessage.read(row);
+            store.queues().takeScheduled(source, row.key());
+            store.queues().transferTaken(source, message, target, row.keyPart(1));
+            budget.spend(message.bytes());
         }
     }
 

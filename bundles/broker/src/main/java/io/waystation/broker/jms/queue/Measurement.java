@@ -95,8 +95,6 @@ public final class Measurement {
             gauge.oldestSinceMs = OldestMessage.dueSinceMs(store, destination, budget);
             gauge.version = hasScheduled ? -1 : dequeued;
         }
-        return gauge.oldestSinceMs == OldestMessage.UNKNOWN
-                ? JmsFigures.UNKNOWN_AGE
-                : Math.max(0, store.clock().wallMs() - gauge.oldestSinceMs);
+        return Math.max(0, store.clock().wallMs() - gauge.oldestSinceMs);
     }
 }

@@ -17,9 +17,6 @@ final class OldestMessage {
     /** The result for a destination in which no message is due. */
     static final long NONE = Long.MAX_VALUE;
 
-    /** The result if the envelope is damaged or has no timestamp. */
-    static final long UNKNOWN = 0;
-
     private final QueueStore store;
     private final WorkBudget budget;
     private @Nullable QueuedMessage oldest;
@@ -31,7 +28,8 @@ final class OldestMessage {
 
     /**
      * Returns the oldest message's {@code JMSTimestamp}, or its delivery time if it was delayed.
-     * Both come from the sender's clock.
+     * Both come from the sender's clock. For a message without a timestamp, it is the time at which
+     * it was stored.
      */
     static long dueSinceMs(QueueStore store, Destination destination, WorkBudget budget) {
         OldestMessage search = new OldestMessage(store, budget);
@@ -81,18 +79,21 @@ final class OldestMessage {
         }
     }
 
+    private long storedAtMs(QueuedMessage message) {
+        // The search reads the log once for each bit of the time.
+        budget.spendOnMessages(Long.SIZE);
+        return store.payloads().storedAtMs(message.payload(), store.clock().wallMs());
+    }
+
     private long timestampMs() {
         if (oldest == null) {
             return NONE;
         }
         byte[] encoded = store.payloads().read(oldest.payload());
-        if (encoded == null) {
-            return UNKNOWN;
-        }
-        budget.spend(encoded.length);
-        JmsFields envelope = JmsFields.decode(encoded);
+        budget.spend(encoded == null ? 0 : encoded.length);
+        JmsFields envelope = encoded == null ? new JmsFields() : JmsFields.decode(encoded);
+        long sentMs = envelope.get(JmsField.TIMESTAMP, 0L);
         return Math.max(
-                envelope.get(JmsField.TIMESTAMP, UNKNOWN),
-                envelope.get(JmsField.DELIVERY_TIME, UNKNOWN));
+                sentMs > 0 ? sentMs : storedAtMs(oldest), envelope.get(JmsField.DELIVERY_TIME, 0L));
     }
 }

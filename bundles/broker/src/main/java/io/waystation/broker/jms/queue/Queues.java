@@ -31,6 +31,9 @@ public final class Queues {
     /** Nothing limits uncounted redeliveries, and each writes to a disk that may be almost full. */
     private static final long UNCOUNTED_PAUSE_MS = 500;
 
+    /** The due time of a message that is not scheduled. */
+    static final long AVAILABLE = -1;
+
     private final Rows rows;
     private final Payloads payloads;
     private final Catalog catalog;
@@ -343,23 +346,21 @@ public final class Queues {
         enqueue(target, message.moved(source.id(), null), dueMs);
     }
 
-    /** Moves an available message to another subscription, unchanged and even if that is full. */
-    void transfer(Subscription source, QueuedMessage message, Subscription target) {
+    /**
+     * Moves a taken message to another subscription, unchanged and even if that is full.
+     *
+     * @param dueMs the time for which it is scheduled, or {@link #AVAILABLE}
+     */
+    void transferTaken(
+            Subscription source, QueuedMessage message, Subscription target, long dueMs) {
         uncount(source, message);
         count(target, message);
-        take(source, message);
-        makeAvailable(target, message);
-        saveCounters(target);
-    }
-
-    /** Like {@link #transfer}, for the row of a scheduled message. Returns the message's size. */
-    int transferScheduled(Subscription source, Row row, Subscription target) {
-        QueuedMessage message = QueuedMessage.read(row);
-        uncount(source, message);
-        count(target, message);
-        takeScheduled(source, row.key());
-        schedule(target, message, row.keyPart(1));
-        return message.bytes();
+        if (dueMs == AVAILABLE) {
+            makeAvailable(target, message);
+            saveCounters(target);
+        } else {
+            schedule(target, message, dueMs);
+        }
     }
 
     /** Has the sweeper look for a subscription's scheduled and expiring messages. */

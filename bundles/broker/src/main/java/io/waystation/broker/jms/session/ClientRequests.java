@@ -3,6 +3,7 @@ package io.waystation.broker.jms.session;
 import io.waystation.broker.group.alarm.DifferingRepeats;
 import io.waystation.broker.jms.queue.Browser;
 import io.waystation.broker.jms.queue.BulkTransfer;
+import io.waystation.broker.jms.queue.DeletedDestinations;
 import io.waystation.broker.jms.queue.Destination;
 import io.waystation.broker.jms.queue.DestinationStorage;
 import io.waystation.broker.jms.queue.Limit;
@@ -24,6 +25,8 @@ import io.waystation.wire.jms.JmsFields;
 import io.waystation.wire.jms.JmsOperation;
 import io.waystation.wire.jms.JmsOutcome;
 import io.waystation.wire.jms.JmsProtocol;
+
+import org.jspecify.annotations.Nullable;
 
 import java.util.Arrays;
 import java.util.Collection;
@@ -110,14 +113,15 @@ public final class ClientRequests {
     }
 
     /** Executes a step of {@link io.waystation.wire.jms.JmsCommand#PURGE}. */
-    public void purge(JmsFields request, Reply reply) {
+    public void purge(JmsFields request, @Nullable DeletedDestinations kept, Reply reply) {
         BulkTransfer step = new BulkTransfer(store, request, reply);
         Destination destination = store.catalog().get(request.get(JmsField.DESTINATION));
         boolean isPartial = !request.get(JmsField.SELECTOR, "").isBlank();
         step.purge(
                 isPartial || !request.has(JmsField.CONTINUATION)
                         ? keys.purge(destination, isPartial)
-                        : _ -> {});
+                        : _ -> {},
+                kept);
     }
 
     public QueueSweeper.Router router() {
@@ -339,7 +343,9 @@ public final class ClientRequests {
 
     /** The clients of gateways expect what ActiveMQ shows. */
     private Browser browserOf(ClientConnection connection) {
-        return new Browser(store, connection.holder != 0);
+        return new Browser(
+                store,
+                connection.holder != 0 ? Browser.Scope.UNACKNOWLEDGED : Browser.Scope.AVAILABLE);
     }
 
     private JmsFields readChunk(ClientConnection connection, JmsRequest request) {

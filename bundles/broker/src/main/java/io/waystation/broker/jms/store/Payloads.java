@@ -70,6 +70,10 @@ public final class Payloads {
         liveBytes = total == null ? 0 : total.number();
     }
 
+    public boolean isDiskFull() {
+        return log.isDiskFullFor(0);
+    }
+
     /**
      * Checks that the disk has room for new payloads.
      *
@@ -106,6 +110,21 @@ public final class Payloads {
         }
         byte[] original = batch == null ? log.readPayload(id) : JmsLog.readPayload(batch, id);
         return original == null ? readAt(find(id).position) : original;
+    }
+
+    /** Returns when a payload was stored, or {@code nowMs} if that is earlier. */
+    public long storedAtMs(long id, long nowMs) {
+        long low = 0;
+        long high = nowMs;
+        while (low < high) {
+            long middle = (low + high + 1) >>> 1;
+            if (log.positionAt(middle) <= id) {
+                low = middle;
+            } else {
+                high = middle - 1;
+            }
+        }
+        return low;
     }
 
     /** Like {@link #read}, for a payload that other subscriptions are likely to read soon. */
@@ -191,7 +210,7 @@ public final class Payloads {
      * Returns whether giving up payloads could relieve the disk noticeably, or is the last resort.
      */
     public boolean isWorthReleasing() {
-        return liveBytes >= log.bytesOnDisk() / NOTICEABLE_DIVISOR || log.isDiskFullFor(0);
+        return liveBytes >= log.bytesOnDisk() / NOTICEABLE_DIVISOR || isDiskFull();
     }
 
     private long append(byte[] payload) {

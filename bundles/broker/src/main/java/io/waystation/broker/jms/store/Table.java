@@ -58,7 +58,8 @@ public enum Table {
 
     /**
      * Key: holder id. Value: time of the deletion, name of the subscription if only that was
-     * deleted, linked topic, whether it is being undeleted.
+     * deleted, linked topic, whether it is being undeleted. From feature level 7, the id of a purge
+     * may follow.
      */
     UNDELETABLE('T'),
 

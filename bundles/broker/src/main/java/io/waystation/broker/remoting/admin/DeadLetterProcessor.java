@@ -62,6 +62,7 @@ public final class DeadLetterProcessor {
                     PropertyName.MAX_RECONSUME_TIMES,
                     PropertyName.FIRST_POP_TIME,
                     PropertyName.POP_CK,
+                    PropertyName.DLQ_CAUSE,
                     PropertyName.DLQ_ORIGIN_TOPIC,
                     PropertyName.DLQ_ORIGIN_MESSAGE_ID);
 
@@ -217,7 +218,7 @@ public final class DeadLetterProcessor {
             if (!route.delivers()) {
                 return;
             }
-            PropertiesWriter properties = RetryDraft.properties(letter, false);
+            PropertiesWriter properties = RetryDraft.properties(letter, null);
             OBSOLETE.forEach(properties::remove);
             String target = Names.retryTopic(group);
             if (route == Route.POP) {

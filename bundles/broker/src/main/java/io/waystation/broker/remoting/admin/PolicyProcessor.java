@@ -35,7 +35,12 @@ public record PolicyProcessor(PolicyCommands commands, GroupView view, Sessions 
         calls.serve(
                 PolicyCalls.PURGE,
                 (purge, reply) ->
-                        commands.purge(purge.topic(), purge.position(), purge.user(), reply));
+                        commands.purge(
+                                purge.topic(),
+                                purge.position(),
+                                purge.user(),
+                                purge.isPermanent(),
+                                reply));
     }
 
     /** Returns the connected consumer groups whose progress in a topic the broker does not know. */

@@ -25,6 +25,7 @@ import io.waystation.internal.call.None;
 import io.waystation.wire.ResponseCode;
 import io.waystation.wire.WireException;
 import io.waystation.wire.body.MessageQueue;
+import io.waystation.wire.message.DeadLetterCause;
 import io.waystation.wire.message.PropertiesWriter;
 import io.waystation.wire.message.PropertyName;
 import io.waystation.wire.message.StoredMessage;
@@ -181,7 +182,7 @@ public final class QueueHeadProcessor {
                     return delivery.survivesFailover();
                 };
         String target = Names.deadLetterTopic(group);
-        PropertiesWriter properties = RetryDraft.properties(message, true);
+        PropertiesWriter properties = RetryDraft.properties(message, DeadLetterCause.SKIPPED);
         if (context.view().hasPopPosition(group, key.queue())) {
             // The skip erases the POP position, by which a redelivery would choose its route.
             properties.put(PropertyName.FIRST_POP_TIME, Long.toString(context.clock().wallMs()));

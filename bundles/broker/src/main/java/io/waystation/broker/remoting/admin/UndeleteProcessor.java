@@ -41,7 +41,7 @@ public record UndeleteProcessor(
             for (int i = 0; i < pending.size(); i++) {
                 objects.add(describe(listing.items().get(i), pending.get(i)));
             }
-            reply.done(new Deletions(listing.windowMs(), objects));
+            reply.done(new Deletions(listing.windowMs(), listing.keepsPurges(), objects));
         });
     }
 
@@ -54,7 +54,7 @@ public record UndeleteProcessor(
     private DeletedObject describe(UndeleteCommands.Item item, long pending) {
         Deletion deletion = item.deletion();
         String name = deletion.subject().name();
-        boolean isTopic = deletion.subject() instanceof Deletion.OfTopic;
+        boolean isTopic = !(deletion.subject() instanceof Deletion.OfGroup);
         return new DeletedObject(
                 DeletedObject.id(context.group(), deletion.id()),
                 isTopic ? DeletedObject.Kind.TOPIC : DeletedObject.Kind.GROUP,
@@ -68,16 +68,23 @@ public record UndeleteProcessor(
                 isTopic ? context.view().topic(name) != null : context.view().group(name) != null,
                 List.of(context.group()),
                 "",
-                item.problem());
+                item.problem(),
+                deletion.subject() instanceof Deletion.OfPurge);
     }
 
-    /** Counts the stored messages of a topic, or those that a consumer group has not read. */
+    /**
+     * Counts the stored messages of a topic or purge, or those that a consumer group has not read.
+     */
     private long messages(Deletion.Subject subject) {
         return subject.firstOffsets(context.view().queues()::ids).entrySet().stream()
                 .mapToLong(each -> {
-                    QueueIndex queue = context.view().queue(each.getKey());
+                    QueueIndex queue = context.view().queueWithPurged(each.getKey());
                     long from = Math.max(each.getValue(), queue.minOffset());
-                    return Math.max(0, queue.nextOffset() - from - queue.holesFrom(from));
+                    long to =
+                            subject instanceof Deletion.OfPurge purge
+                                    ? purge.ends().getOrDefault(each.getKey(), from)
+                                    : queue.nextOffset();
+                    return to <= from ? 0 : to - from - queue.holesFrom(from) + queue.holesFrom(to);
                 })
                 .sum();
     }

@@ -15,6 +15,7 @@ import io.waystation.broker.group.produce.SendCommand;
 import io.waystation.broker.limits.SetAside;
 import io.waystation.broker.remoting.BrokerContext;
 import io.waystation.broker.remoting.RetryDraft;
+import io.waystation.wire.message.DeadLetterCause;
 import io.waystation.wire.message.MessageProperties;
 import io.waystation.wire.message.PropertiesWriter;
 import io.waystation.wire.message.PropertyName;
@@ -121,7 +122,8 @@ public final class PopRedelivery {
         boolean isDead =
                 expired.isDead()
                         || (expired.isAttempt() && stored.reconsumeTimes() >= retriesMax(group));
-        PropertiesWriter properties = RetryDraft.properties(stored, isDead);
+        PropertiesWriter properties =
+                RetryDraft.properties(stored, isDead ? DeadLetterCause.NOT_ACKNOWLEDGED : null);
         if (!MessageProperties.has(stored.propertiesBytes(), PropertyName.FIRST_POP_TIME)) {
             properties.put(
                     PropertyName.FIRST_POP_TIME, String.valueOf(expired.receipt().popTimeMs()));

@@ -15,6 +15,7 @@ import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.ResponseCode;
 import io.waystation.wire.WireException;
 import io.waystation.wire.header.SendBackRequestHeader;
+import io.waystation.wire.message.DeadLetterCause;
 import io.waystation.wire.message.PropertyName;
 import io.waystation.wire.message.StoredMessage;
 import io.waystation.wire.net.RemotingChannel;
@@ -95,11 +96,13 @@ public final class SendBackProcessor {
         boolean isDead = header.delayLevel() < 0 || stored.reconsumeTimes() >= retriesMax(header);
         String topic =
                 isDead ? Names.deadLetterTopic(header.group()) : Names.retryTopic(header.group());
+        DeadLetterCause cause =
+                header.delayLevel() < 0 ? DeadLetterCause.REJECTED : DeadLetterCause.RETRY_LIMIT;
         MessageDraft draft =
                 RetryDraft.of(
                                 stored,
                                 topic,
-                                RetryDraft.properties(stored, isDead),
+                                RetryDraft.properties(stored, isDead ? cause : null),
                                 stored.reconsumeTimes() + 1)
                         .deliverAt(isDead ? DeliveryTime.NOW : deliverAtMs(header, stored));
         context.traffic()

@@ -136,7 +136,7 @@ final class StartOffsetTest extends PopFixture {
 
     private void purgeBefore(long position) {
         group.advanceMs(1_000);
-        group.engine.retention().policies().purge("T", position, "ann", group.reply("purge"));
+        group.engine.retention().policies().purge("T", position, "ann", true, group.reply("purge"));
         group.executor.run();
     }
 

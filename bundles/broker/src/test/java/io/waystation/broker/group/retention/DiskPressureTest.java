@@ -331,7 +331,10 @@ final class DiskPressureTest extends RetentionFixture {
         assertEquals(List.of("refused DISK_FULL"), group.drainEvents());
         assertTrue(group.engine.alarms().list().toString().contains("disk of replica n2"));
 
-        group.engine.retention().policies().purge("T", Long.MAX_VALUE, "ann", group.reply("purge"));
+        group.engine
+                .retention()
+                .policies()
+                .purge("T", Long.MAX_VALUE, "ann", true, group.reply("purge"));
         requireSlave(new DiskUsage(DISK_BYTES, DISK_BYTES / 2));
         fillTo(10);
         send("T", 1);

@@ -256,11 +256,11 @@ final class TopicRetentionTest extends RetentionFixture {
         assertEquals(5, preview.unread());
         assertEquals(
                 5,
-                effect(reply -> commands().purge("T", preview.position(), "ann", reply))
+                effect(reply -> commands().purge("T", preview.position(), "ann", true, reply))
                         .messages());
         assertEquals(
                 0,
-                effect(reply -> commands().purge("T", preview.position(), "ann", reply))
+                effect(reply -> commands().purge("T", preview.position(), "ann", true, reply))
                         .messages());
         assertEquals(List.of(1, 5), after(0, "T", "other"));
         assertEquals(List.of(5L), pop(32).receipts().stream().map(PopReceipt::offset).toList());

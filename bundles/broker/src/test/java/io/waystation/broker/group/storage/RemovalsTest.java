@@ -105,7 +105,10 @@ final class RemovalsTest extends StorageFixture {
     }
 
     private void purge(String user) {
-        group.engine.retention().policies().purge("T", Long.MAX_VALUE, user, group.reply("purge"));
+        group.engine
+                .retention()
+                .policies()
+                .purge("T", Long.MAX_VALUE, user, true, group.reply("purge"));
         group.executor.run();
     }
 

@@ -83,7 +83,8 @@ final class SmallDiskTest extends StorageFixture {
         assertEquals(
                 List.of(
                         "Topic T holds 2 MiB that no consumer group reads. The disk is full. If"
-                                + " nobody needs them, run 'waystation retention purge T'."),
+                                + " nobody needs them, run 'waystation retention purge T"
+                                + " --permanent'."),
                 backlogAlarms());
         assertEquals(minutes - 1, group.bodies("T", 0).size());
 
@@ -111,7 +112,10 @@ final class SmallDiskTest extends StorageFixture {
     }
 
     private void purge(String topic) {
-        group.engine.retention().policies().purge(topic, Long.MAX_VALUE, "ann", group.reply(""));
+        group.engine
+                .retention()
+                .policies()
+                .purge(topic, Long.MAX_VALUE, "ann", true, group.reply(""));
     }
 
     private void assertRecovers(String topic, String... readers) {

@@ -216,7 +216,7 @@ final class TopicQuotasTest extends StorageFixture {
                     group.engine
                             .retention()
                             .policies()
-                            .purge("T", Long.MAX_VALUE, "ann", group.reply("purge"));
+                            .purge("T", Long.MAX_VALUE, "ann", true, group.reply("purge"));
         }
         group.advanceMs(600_000);
         group.drainEvents();

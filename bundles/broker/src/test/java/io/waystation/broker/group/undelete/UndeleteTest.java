@@ -244,7 +244,7 @@ final class UndeleteTest extends PopFixture {
                                 List.of(new RequestMode("g", "T", true, 2)))));
     }
 
-    private static void assertFormat(String hex, Deletion deletion) {
+    static void assertFormat(String hex, Deletion deletion) {
         ByteBuffer stored = ByteBuffer.wrap(HexFormat.of().parseHex(hex.replace(" ", "")));
         ByteBuffer written = ByteBuffer.allocate(Deletion.lengthMax(deletion.subject()));
         deletion.encode(written);

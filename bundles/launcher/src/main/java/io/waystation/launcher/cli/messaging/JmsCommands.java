@@ -41,7 +41,8 @@ import java.util.TreeSet;
             JmsCommands.Browse.class,
             JmsCommands.Purge.class,
             JmsCommands.Move.class,
-            JmsCommands.Retry.class,
+            JmsRetryCommands.Retry.class,
+            JmsRetryCommands.RetryDeadLetters.class,
             JmsPolicyCommands.List.class,
             JmsPolicyCommands.Put.class,
             JmsPolicyCommands.Delete.class,
@@ -206,13 +207,13 @@ public final class JmsCommands extends CommandGroup {
             route = "GET /jms/queues/{name}/messages",
             unsent = "showsDetails",
             rows = "messages",
-            columns = {"id", "destination", "priority", "bodyBytes", "preview"})
+            columns = {"id", "destination", "priority", "bodyBytes", "preview", "state"})
     static final class Browse extends SelectorCommand {
         @Option(
                 names = "--cursor",
                 paramLabel = "CURSOR",
                 description = "Cursor printed by the previous page.")
-        long cursor;
+        String cursor = "";
 
         @Option(
                 names = "--details",
@@ -240,12 +241,14 @@ public final class JmsCommands extends CommandGroup {
 
     @Command(
             name = "purge",
-            description = {
-                "Deletes the messages that no consumer holds.",
-                "This cannot be undone."
-            })
+            description = {"Deletes the messages that no consumer holds.", UndeleteCommand.HINT})
     @Request(route = "POST /jms/{kinds}/{name}/purge", yes = "acceptLoss", columns = "messages")
     static final class Purge extends SelectorCommand {
+        @Option(
+                names = "--permanent",
+                description = "Frees the space at once. This cannot be undone.")
+        boolean permanent;
+
         @Mixin Kind kinds = new Kind();
 
         @Mixin AcceptLoss yes = new AcceptLoss();
@@ -262,12 +265,6 @@ public final class JmsCommands extends CommandGroup {
         @Parameters(index = "1", paramLabel = "TARGET", description = "An existing queue.")
         String target = "";
     }
-
-    @Command(
-            name = "retry",
-            description = "Returns dead letters to their original queue or subscription.")
-    @Request(route = "POST /jms/queues/{name}/retry", columns = "messages")
-    static final class Retry extends SelectorCommand {}
 
     @Command(name = "subscriptions", description = "Lists the subscriptions to JMS topics.")
     static final class Subscriptions extends ConsoleCommand {

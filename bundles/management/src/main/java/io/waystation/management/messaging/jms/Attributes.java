@@ -18,7 +18,7 @@ public record Attributes(JmsFields item) {
     }
 
     public boolean flag(String name) {
-        return Boolean.TRUE.equals(get(name));
+        return Boolean.TRUE.equals(item.get(JmsField.PROPERTIES).get(name));
     }
 
     private Object get(String name) {

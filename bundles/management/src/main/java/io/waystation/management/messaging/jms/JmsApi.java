@@ -135,23 +135,29 @@ public record JmsApi(JmsManagement jms) {
             String name,
             @Default("") String selector,
             @Default("false") boolean temporary) {
-        return new Affected(jms.previewPurge(kinds.kind, name, selector, temporary));
+        return new Affected(
+                jms.transfers()
+                        .previewPurge(
+                                new JmsTransfers.Selection(kinds.kind, name, selector, temporary)));
     }
 
     @Endpoint(
             route = "POST /jms/{kinds}/{name}/purge",
             action = "PURGE_JMS_MESSAGES",
-            summary = "Deletes waiting messages")
+            summary = "Deletes waiting messages, which can be undeleted unless permanent is set")
     Affected purge(
             Kinds kinds,
             String name,
             @Default("") String selector,
             @Default("false") boolean temporary,
+            @Default("false") boolean permanent,
             @Default("false") boolean acceptLoss) {
         return new Affected(
-                temporary
-                        ? jms.purgeTemporary(kinds.kind, name, selector, acceptLoss)
-                        : jms.purge(kinds.kind, name, selector, acceptLoss));
+                jms.transfers()
+                        .purge(
+                                new JmsTransfers.Selection(kinds.kind, name, selector, temporary),
+                                permanent,
+                                acceptLoss));
     }
 
     @Endpoint(
@@ -159,14 +165,22 @@ public record JmsApi(JmsManagement jms) {
             action = "MOVE_JMS_MESSAGES",
             summary = "Moves messages to another queue")
     Affected move(String name, String target, @Default("") String selector) {
-        return new Affected(jms.move(name, target, selector));
+        return new Affected(jms.transfers().move(name, target, selector));
     }
 
     @Endpoint(
             route = "POST /jms/queues/{name}/retry",
             action = "MOVE_JMS_MESSAGES",
             summary = "Returns dead letters to their origin")
-    Affected retry(String name, @Default("") String selector) {
-        return new Affected(jms.retry(name, selector));
+    JmsTransfers.Retried retry(String name, @Default("") String selector) {
+        return jms.transfers().retry(name, selector);
+    }
+
+    @Endpoint(
+            route = "POST /jms/{kinds}/{name}/retry-dead-letters",
+            action = "MOVE_JMS_MESSAGES",
+            summary = "Returns the dead letters that came from a queue or topic to it")
+    JmsTransfers.Retried retryInto(Kinds kinds, String name) {
+        return jms.transfers().retryInto(kinds.kind, name);
     }
 }

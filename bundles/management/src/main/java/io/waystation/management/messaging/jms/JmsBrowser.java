@@ -3,26 +3,26 @@ package io.waystation.management.messaging.jms;
 import io.waystation.management.ActionContext;
 import io.waystation.management.Default;
 import io.waystation.management.Endpoint;
-import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.Resource;
 import io.waystation.management.core.connect.Cluster;
 import io.waystation.management.messaging.Messages;
-import io.waystation.wire.jms.DeadLetterProperties;
 import io.waystation.wire.jms.JmsCommand;
 import io.waystation.wire.jms.JmsField;
 import io.waystation.wire.jms.JmsFields;
-import io.waystation.wire.jms.JmsProtocol;
-import io.waystation.wire.jms.JmsSetting;
 
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
+import java.util.Objects;
 import java.util.function.Predicate;
 
 /** Pages through the messages of JMS queues on behalf of one user. Thread-safe; calls block. */
 public final class JmsBrowser {
     /** The most bytes of each body that a page can have. */
     public static final int PREVIEW_BYTES_MAX = 96 << 10;
+
+    private static final int PAGE_SIZE = 100;
+    private static final String FIRST_SCHEDULED = "0@0";
 
     private final ActionContext context;
     private final JmsManagement destinations;
@@ -35,7 +35,7 @@ public final class JmsBrowser {
     }
 
     /**
-     * Returns up to 100 available messages of a queue.
+     * Returns up to 100 messages of a queue. The scheduled ones come last.
      *
      * @param cursor the cursor from the previous page; empty for the first page
      */
@@ -64,29 +64,11 @@ public final class JmsBrowser {
             @Default("QUEUE") DestinationKind kind,
             @Default("") String cursor,
             @Default("1024") int previewBytes) {
-        String queue =
-                destinations.settings(kind, origin).stream()
-                        .filter(each -> each.setting().equals(JmsSetting.DEAD_LETTER_QUEUE.key()))
-                        .map(each -> each.value().replace(JmsSetting.NAME_PLACEHOLDER, origin))
-                        .findFirst()
-                        .orElse(JmsProtocol.DEAD_LETTER_QUEUE);
-        String selector =
-                "%s = '%s' AND %s = '%s'"
-                        .formatted(
-                                DeadLetterProperties.ORIGIN,
-                                origin.replace("'", "''"),
-                                DeadLetterProperties.ORIGIN_KIND,
-                                kind.name().toLowerCase(Locale.ROOT));
-        try {
-            return read(
-                    Resource.destination(origin), new Query(queue, selector, cursor, previewBytes));
-        } catch (ManagementException e) {
-            if (e.reason() != Reason.NOT_FOUND) {
-                throw e;
-            }
-            // The queue is created with its first dead letter.
-            return new JmsMessage.Page(List.of(), "");
-        }
+        DeadLetterSource source = DeadLetterSource.of(destinations, kind, origin);
+        Query query = new Query(source.queue(), source.selector(), cursor, previewBytes);
+        return source.ifCreated(
+                () -> read(Resource.destination(origin), query),
+                new JmsMessage.Page(List.of(), ""));
     }
 
     private record Query(String queue, String selector, String cursor, int previewBytes) {}
@@ -112,17 +94,35 @@ public final class JmsBrowser {
         JmsFields request =
                 JmsCalls.request(DestinationKind.QUEUE, query.queue)
                         .with(JmsField.SELECTOR, query.selector);
-        Long next = query.cursor.isEmpty() ? 0 : JmsManagement.number("cursor", query.cursor);
-        List<JmsFields> items = List.of();
-        while (items.isEmpty() && next != null) {
-            JmsFields page = broker.call(JmsCommand.BROWSE, request.with(JmsField.CURSOR, next));
-            items = page.get(JmsField.ITEMS);
-            next = page.find(JmsField.CURSOR);
-        }
+        String next = query.cursor;
+        List<JmsFields> items = new ArrayList<>();
+        do {
+            int at = next.indexOf('@');
+            request.with(
+                            JmsField.CURSOR,
+                            next.isEmpty()
+                                    ? 0
+                                    : JmsManagement.number(
+                                            "cursor", at < 0 ? next : next.substring(0, at)))
+                    .with(
+                            JmsField.DELIVERY_TIME,
+                            at < 0 ? null : JmsManagement.number("cursor", next.substring(at + 1)))
+                    .with(JmsField.COUNT, PAGE_SIZE - items.size());
+            JmsFields page = broker.call(JmsCommand.BROWSE, request);
+            items.addAll(page.get(JmsField.ITEMS));
+            next = cursorOf(page);
+        } while (!next.isEmpty()
+                && (items.isEmpty() || (next.equals(FIRST_SCHEDULED) && items.size() < PAGE_SIZE)));
         return new JmsMessage.Page(
                 items.stream()
                         .map(item -> JmsMessage.of(item, bodies, query.previewBytes))
                         .toList(),
-                next == null ? "" : next.toString());
+                next);
+    }
+
+    /** Among scheduled messages, a cursor also has a due time. */
+    private static String cursorOf(JmsFields page) {
+        return Objects.toString(page.find(JmsField.CURSOR), "")
+                + (page.has(JmsField.DELIVERY_TIME) ? "@" + page.get(JmsField.DELIVERY_TIME) : "");
     }
 }

@@ -41,7 +41,6 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 
 /** Manages JMS destinations, subscriptions and transactions for one operator. Thread-safe. */
 public final class JmsManagement {
@@ -78,6 +77,11 @@ public final class JmsManagement {
         this.broker = new JmsCalls(cluster);
         this.samples = samples;
         this.links = links;
+    }
+
+    /** Returns the operations that purge, move and retry messages. */
+    public JmsTransfers transfers() {
+        return new JmsTransfers(context, broker, this);
     }
 
     /** Returns all queues and topics, sorted by name. */
@@ -241,101 +245,8 @@ public final class JmsManagement {
                         });
     }
 
-    private static void requireConsent(boolean acceptLoss, String name, LongSupplier messages) {
+    static void requireConsent(boolean acceptLoss, String name, LongSupplier messages) {
         LossConsent.of(acceptLoss).require(() -> UnreadMessages.of(name, messages.getAsLong()));
-    }
-
-    /**
-     * Deletes the messages that match the selector, except those that are being delivered to a
-     * consumer. Returns the number of deleted messages.
-     */
-    public long purge(DestinationKind kind, String name, String selector, boolean acceptLoss) {
-        return purge(kind, name, selector, acceptLoss, () -> request(kind, name));
-    }
-
-    /** Like {@link #purge}, for a temporary destination. */
-    long purgeTemporary(DestinationKind kind, String name, String selector, boolean acceptLoss) {
-        return purge(kind, name, selector, acceptLoss, () -> temporaryRequest(kind, name));
-    }
-
-    /** Returns the number of messages that a purge would delete now. */
-    long previewPurge(DestinationKind kind, String name, String selector, boolean isTemporary) {
-        return context.on(Resource.destination(name))
-                .preview(
-                        PURGE_JMS_MESSAGES,
-                        () ->
-                                transfer(
-                                        JmsCommand.PREVIEW_PURGE,
-                                        isTemporary
-                                                ? temporaryRequest(kind, name)
-                                                : request(kind, name),
-                                        selector));
-    }
-
-    private static JmsFields temporaryRequest(DestinationKind kind, String name) {
-        JmsAddress.Kind temporary =
-                kind == DestinationKind.QUEUE
-                        ? JmsAddress.Kind.TEMPORARY_QUEUE
-                        : JmsAddress.Kind.TEMPORARY_TOPIC;
-        return new JmsFields()
-                .with(JmsField.DESTINATION, new JmsAddress(temporary, validName(name)));
-    }
-
-    private long purge(
-            DestinationKind kind,
-            String name,
-            String selector,
-            boolean acceptLoss,
-            Supplier<JmsFields> request) {
-        return context.on(Resource.destination(name))
-                .apply(
-                        PURGE_JMS_MESSAGES,
-                        change(kind, name, "selector=" + selector),
-                        () -> {
-                            requireConsent(
-                                    acceptLoss,
-                                    name,
-                                    () ->
-                                            transfer(
-                                                    JmsCommand.PREVIEW_PURGE,
-                                                    request.get(),
-                                                    selector));
-                            return transfer(JmsCommand.PURGE, request.get(), selector);
-                        });
-    }
-
-    /** Moves matching messages to an existing queue, and returns their number. */
-    public long move(String queue, String target, String selector) {
-        // The user's own application could receive the bodies from the target.
-        return context.on(Resource.destination(queue), Resource.destination(target))
-                .apply(
-                        MOVE_JMS_MESSAGES.revealingBodies(),
-                        change(
-                                DestinationKind.QUEUE,
-                                queue,
-                                "target=" + target + " selector=" + selector),
-                        () ->
-                                transfer(
-                                        JmsCommand.MOVE,
-                                        withArguments(
-                                                request(DestinationKind.QUEUE, queue),
-                                                Map.of("target", validName(target))),
-                                        selector));
-    }
-
-    /**
-     * Moves matching dead letters back to their original destinations, and returns their number.
-     */
-    public long retry(String queue, String selector) {
-        return context.on(Resource.destination(queue))
-                .apply(
-                        MOVE_JMS_MESSAGES,
-                        change(DestinationKind.QUEUE, queue, "retry selector=" + selector),
-                        () ->
-                                transfer(
-                                        JmsCommand.RETRY,
-                                        request(DestinationKind.QUEUE, queue),
-                                        selector));
     }
 
     @Endpoint(
@@ -427,17 +338,6 @@ public final class JmsManagement {
 
     private <T> List<T> list(JmsCommand command, JmsFields request, Function<JmsFields, T> read) {
         return broker.list(command, request).stream().map(read).toList();
-    }
-
-    private long transfer(JmsCommand command, JmsFields request, String selector) {
-        request.with(JmsField.SELECTOR, selector);
-        long count = 0;
-        do {
-            JmsFields slice = broker.call(command, request);
-            count += slice.get(JmsField.COUNT);
-            request.with(JmsField.CONTINUATION, slice.find(JmsField.CONTINUATION));
-        } while (request.has(JmsField.CONTINUATION));
-        return count;
     }
 
     static long number(String what, String text) {

@@ -2,6 +2,7 @@ package io.waystation.management.messaging.jms;
 
 import io.waystation.management.ActionContext;
 import io.waystation.management.Resource;
+import io.waystation.management.messaging.BodyText;
 import io.waystation.wire.jms.DeadLetterProperties;
 import io.waystation.wire.jms.JmsBodyType;
 import io.waystation.wire.jms.JmsField;
@@ -27,7 +28,7 @@ import java.util.function.UnaryOperator;
  *
  * @param destination the destination to which the message was sent; for a dead letter, the original
  *     one
- * @param preview the start of the body, by default one KiB: text for a text message, otherwise
+ * @param preview the start of the body, by default one KiB: text if {@code isText}, otherwise
  *     hexadecimal; empty for a body that was sent in chunks
  * @param bodyType {@code none}, {@code text}, {@code bytes}, {@code map}, {@code stream} or {@code
  *     object}
@@ -35,6 +36,8 @@ import java.util.function.UnaryOperator;
  * @param propertyTypes the Java type of each property, such as {@code Integer}
  * @param deadLetter null unless the broker moved the message to a dead-letter or expiry queue
  * @param isBodyWithheld whether the preview is empty because the user may not read the body
+ * @param isText whether it is a text message, or a bytes message whose body is valid UTF-8
+ * @param dueAtMs when a scheduled message becomes available; otherwise 0
  */
 public record JmsMessage(
         String id,
@@ -50,7 +53,19 @@ public record JmsMessage(
         Map<String, String> headers,
         Map<String, String> propertyTypes,
         @Nullable DeadLetter deadLetter,
-        boolean isBodyWithheld) {
+        boolean isBodyWithheld,
+        boolean isText,
+        State state,
+        long dueAtMs) {
+
+    /** Whether a consumer can receive a message now. */
+    public enum State {
+        WAITING,
+        /** A consumer has not acknowledged it yet, or its transaction is open. */
+        HELD,
+        SCHEDULED
+    }
+
     private static final int PREVIEW_BYTES = 1024;
 
     /** The names of the {@link JmsBodyType} constants, by value. */
@@ -117,7 +132,14 @@ public record JmsMessage(
         String destination = envelope.get(JmsField.DESTINATION).name();
         boolean isBodyWithheld = !bodies.test(Resource.destination(destination));
         int shown = isBodyWithheld ? 0 : Math.min(body.length, previewBytes);
-        boolean isText = bodyType == JmsBodyType.TEXT;
+        boolean isText =
+                bodyType == JmsBodyType.TEXT
+                        || (bodyType == JmsBodyType.BYTES && BodyText.of(body).isText());
+        // A preview must not end within a character.
+        while (isText && shown > 0 && shown < body.length && (body[shown] & 0xC0) == 0x80) {
+            shown--;
+        }
+        State state = item.has(JmsField.DELIVERY_TIME) ? State.SCHEDULED : State.WAITING;
         return new JmsMessage(
                 envelope.get(JmsField.MESSAGE_ID, ""),
                 destination,
@@ -136,7 +158,10 @@ public record JmsMessage(
                 headers(envelope, item.get(JmsField.DELIVERY_COUNT)),
                 Collections.unmodifiableMap(types),
                 DeadLetter.of(typed),
-                isBodyWithheld);
+                isBodyWithheld,
+                isText,
+                item.is(JmsField.HELD) ? State.HELD : state,
+                item.get(JmsField.DELIVERY_TIME, 0L));
     }
 
     private static Map<String, String> headers(JmsFields envelope, int deliveryCount) {

@@ -130,17 +130,20 @@ public final class TopicRetentionActions {
      * Deletes a topic's messages, read or not. Idempotent.
      *
      * @param positions those of the preview, so that later messages stay
+     * @param permanent whether to free their space at once, instead of keeping them for an undelete
      */
     @Endpoint(
             route = "POST /topics/{name}/purge",
             action = "PURGE_TOPIC",
             summary = "Deletes a topic's messages, read or not, up to the previewed positions")
-    public RetentionEffect purge(String topic, Map<String, Long> positions) {
+    public RetentionEffect purge(
+            String topic, Map<String, Long> positions, @Default("false") boolean permanent) {
         return context.on(Resource.topic(topic))
                 .apply(
                         PURGE_TOPIC,
-                        new Change(topic, "", "before " + positions),
-                        () -> purgeBefore(topic, positions))
+                        new Change(
+                                topic, "", "before " + positions + (permanent ? " permanent" : "")),
+                        () -> purgeBefore(topic, positions, permanent))
                 .restrictedTo(context.permitted(ConsumerGroups.SEE_GROUPS));
     }
 
@@ -157,7 +160,8 @@ public final class TopicRetentionActions {
         return effect;
     }
 
-    private RetentionEffect purgeBefore(String topic, Map<String, Long> positions) {
+    private RetentionEffect purgeBefore(
+            String topic, Map<String, Long> positions, boolean isPermanent) {
         Set<String> groups = effectOfPurge(topic).positions().keySet();
         requirePositions(cluster, positions, groups);
         String user = context.user();
@@ -168,7 +172,10 @@ public final class TopicRetentionActions {
                         group -> {
                             Purge purge =
                                     new Purge(
-                                            topic, positions.getOrDefault(group.name(), 0L), user);
+                                            topic,
+                                            positions.getOrDefault(group.name(), 0L),
+                                            user,
+                                            isPermanent);
                             effects.put(
                                     group.name(),
                                     cluster.call(group.master(), PolicyCalls.PURGE, purge));

@@ -23,9 +23,9 @@ record BrokerDeletions(Cluster cluster) implements DeletionSource {
     private static final long PART_DISTANCE_MS_MAX = TimeUnit.MINUTES.toMillis(1);
 
     @Override
-    public long windowMs() {
+    public long windowMs(boolean ofPurge) {
         return cluster.query(DeletionCalls.LIST, None.NONE).values().stream()
-                .mapToLong(DeletionCalls.Deletions::windowMs)
+                .mapToLong(each -> ofPurge && !each.keepsPurges() ? 0 : each.windowMs())
                 .min()
                 .orElse(0);
     }
@@ -41,7 +41,8 @@ record BrokerDeletions(Cluster cluster) implements DeletionSource {
                         add(
                                 part,
                                 byName.computeIfAbsent(
-                                        part.kind() + " " + part.name(), _ -> new ArrayList<>())));
+                                        part.kind() + " " + part.purge() + " " + part.name(),
+                                        _ -> new ArrayList<>())));
         return byName.values().stream().flatMap(List::stream).sorted(byTime).toList();
     }
 

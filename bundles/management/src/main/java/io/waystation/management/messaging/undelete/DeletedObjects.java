@@ -58,9 +58,12 @@ public final class DeletedObjects {
     @Endpoint(
             route = "GET /deleted/{kind}/window",
             action = "SEE_DELETED",
-            summary = "Returns how long a deletion made now could be undone; 0 if it is final")
-    public UndoWindow window(Kind kind) {
-        return context.filtered().read(SEE_DELETED, () -> new UndoWindow(source(kind).windowMs()));
+            summary =
+                    "Returns how long a deletion or purge made now could be undone; 0 if it is"
+                            + " final")
+    public UndoWindow window(Kind kind, @Default("false") boolean purge) {
+        return context.filtered()
+                .read(SEE_DELETED, () -> new UndoWindow(source(kind).windowMs(purge)));
     }
 
     /**

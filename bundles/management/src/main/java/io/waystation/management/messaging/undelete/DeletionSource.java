@@ -8,7 +8,7 @@ import java.util.List;
 interface DeletionSource {
 
     /** Returns how long a deletion made now could be undone; 0 if it would be final. */
-    long windowMs();
+    long windowMs(boolean ofPurge);
 
     /** Returns the deletions, oldest first. */
     List<DeletedObject> list();

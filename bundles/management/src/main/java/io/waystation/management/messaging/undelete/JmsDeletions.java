@@ -15,9 +15,10 @@ import java.util.Map;
 record JmsDeletions(JmsCalls broker) implements DeletionSource {
 
     @Override
-    public long windowMs() {
+    public long windowMs(boolean ofPurge) {
         JmsFields noItems = new JmsFields().with(JmsField.CURSOR, Long.MAX_VALUE);
-        return new Attributes(broker.call(JmsCommand.LIST_DELETED, noItems)).number("windowMs");
+        Attributes windows = new Attributes(broker.call(JmsCommand.LIST_DELETED, noItems));
+        return ofPurge && !windows.flag("keepsPurges") ? 0 : windows.number("windowMs");
     }
 
     @Override
@@ -53,6 +54,7 @@ record JmsDeletions(JmsCalls broker) implements DeletionSource {
                 attributes.flag("nameInUse"),
                 List.of(),
                 attributes.text("rocketmqTopic"),
-                "");
+                "",
+                attributes.flag("purge"));
     }
 }

@@ -135,7 +135,7 @@ final class ClusterTest {
 
     @Test
     void aMasterOfAnotherReleaseIsNeverTakenForEmpty() throws IOException {
-        byte[] empty = CallCodec.encode(new DeletionCalls.Deletions(0, List.of()));
+        byte[] empty = CallCodec.encode(new DeletionCalls.Deletions(0, false, List.of()));
         addGroup("new", (channel, request) -> channel.respond(success(request, empty)));
         addGroup("old", previousRelease(ResponseCode.REQUEST_CODE_NOT_SUPPORTED));
 

@@ -85,7 +85,8 @@ final class MessagePagerTest {
                         body,
                         true,
                         Map.of(),
-                        false);
+                        false,
+                        null);
         log.add(message);
         queues.get(queue).put(message.offset(), message);
     }

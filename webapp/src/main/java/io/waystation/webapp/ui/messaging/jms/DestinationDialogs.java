@@ -143,20 +143,11 @@ record DestinationDialogs(ConsoleView view) {
     }
 
     void purge(JmsDestination destination) {
-        transfer(
-                new Form(view, destination.name()).destructive(),
-                "button.jms-purge",
-                destination,
-                (jms, selector) ->
-                        jms.purge(destination.kind(), destination.name(), selector, true));
+        new PurgeDialog(view, destination).open();
     }
 
     void retry(JmsDestination queue) {
-        transfer(
-                new Form(view, queue.name()),
-                "button.jms-retry",
-                queue,
-                (jms, selector) -> jms.retry(queue.name(), selector));
+        new RetryDialogs(view).retryFrom(queue);
     }
 
     void move(JmsDestination queue) {
@@ -165,7 +156,8 @@ record DestinationDialogs(ConsoleView view) {
                 new Form(view, queue.name()),
                 "button.jms-move",
                 queue,
-                (jms, selector) -> jms.move(queue.name(), target.getValue().strip(), selector),
+                (jms, selector) ->
+                        jms.transfers().move(queue.name(), target.getValue().strip(), selector),
                 target);
     }
 

@@ -131,6 +131,11 @@ public abstract class DestinationView extends DetailView<DestinationView.Data> {
                 "dead-letters",
                 current -> current.deadLettered() > 0,
                 _ -> Links.open(Links.messages(Links.jmsDeadLetters(kind(), name()))));
+        offer(
+                JmsManagement.MOVE_JMS_MESSAGES,
+                "jms-retry-dead-letters",
+                current -> current.deadLettered() > 0,
+                new RetryDialogs(this)::retryInto);
         offer(JmsManagement.PUT_JMS_DESTINATION, "jms-edit", dialogs::edit);
         offer(JmsManagement.PURGE_JMS_MESSAGES, "jms-purge", dialogs::purge);
         offer(

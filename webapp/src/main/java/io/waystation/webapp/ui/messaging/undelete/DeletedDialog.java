@@ -1,5 +1,7 @@
 package io.waystation.webapp.ui.messaging.undelete;
 
+import com.vaadin.flow.component.checkbox.Checkbox;
+
 import io.waystation.internal.call.DeletedObject;
 import io.waystation.internal.call.DeletedObject.Kind;
 import io.waystation.management.messaging.undelete.DeletedObjects;
@@ -36,7 +38,28 @@ public final class DeletedDialog {
 
     /** Returns the consequence of a deletion, followed by how long it can be undone. */
     public static String withUndoNotice(ConsoleView view, Kind kind, String consequence) {
-        long windowMs = view.operator().feature(DeletedObjects.class).window(kind).windowMs();
+        return withWindow(
+                view,
+                consequence,
+                view.operator().feature(DeletedObjects.class).window(kind, false).windowMs());
+    }
+
+    /** Like {@link #withUndoNotice}, for a purge. */
+    public static String withPurgeNotice(ConsoleView view, Kind kind, String consequence) {
+        return withWindow(
+                view,
+                consequence,
+                view.operator().feature(DeletedObjects.class).window(kind, true).windowMs());
+    }
+
+    /** Returns the choice to make a purge permanent. */
+    public static Checkbox permanentChoice(ConsoleView view) {
+        Checkbox permanent = new Checkbox(view.getTranslation("undelete.permanent"));
+        permanent.setId("permanent");
+        return permanent;
+    }
+
+    private static String withWindow(ConsoleView view, String consequence, long windowMs) {
         return view.getTranslation(
                 windowMs == 0 ? "undelete.final" : "undelete.window",
                 consequence,
@@ -76,7 +99,9 @@ public final class DeletedDialog {
     private String state(DeletedObject deleted) {
         if (deleted.state() == DeletedObject.State.DELETED) {
             return view.getTranslation(
-                    deleted.nameInUse() ? "undelete.nameInUse" : "undelete.nameFree");
+                    deleted.purge()
+                            ? "undelete.purged"
+                            : deleted.nameInUse() ? "undelete.nameInUse" : "undelete.nameFree");
         }
         return deleted.problem().isEmpty()
                 ? view.getTranslation("undelete.restoring")
@@ -91,8 +116,11 @@ public final class DeletedDialog {
                     case JMS_QUEUE, JMS_TOPIC, JMS_SUBSCRIPTION -> "jms";
                 };
         StringJoiner effect = new StringJoiner(" ");
-        effect.add(view.getTranslation("undelete.effect." + family, deleted.messages()));
-        if (deleted.nameInUse()) {
+        effect.add(
+                view.getTranslation(
+                        (deleted.purge() ? "undelete.purge." : "undelete.effect.") + family,
+                        deleted.messages()));
+        if (deleted.nameInUse() && !deleted.purge()) {
             effect.add(view.getTranslation("undelete.merge." + family));
         }
         if (!deleted.rocketmqTopic().isEmpty()) {

@@ -6,6 +6,7 @@ import io.waystation.apiclient.ApiClient;
 import io.waystation.launcher.cli.ConsoleCommand;
 import io.waystation.launcher.cli.Request;
 import io.waystation.launcher.cli.RequestCommand;
+import io.waystation.launcher.cli.messaging.undelete.UndeleteCommand;
 import io.waystation.launcher.text.ControlCharacters;
 
 import org.jspecify.annotations.Nullable;
@@ -229,10 +230,16 @@ final class TopicRetentionCommands {
 
     @Command(
             name = "purge",
-            description =
-                    "Deletes a topic's messages, read or not, and permanently. Scheduled and half"
-                            + " messages stay.")
+            description = {
+                "Deletes a topic's messages, read or not. Scheduled and half messages stay.",
+                UndeleteCommand.HINT
+            })
     static final class Purge extends ConsoleCommand {
+        @Option(
+                names = "--permanent",
+                description = "Frees the space at once. This cannot be undone.")
+        private boolean permanent;
+
         @Parameters(paramLabel = "TOPIC", description = "Name of the topic.")
         private String topic = "";
 
@@ -245,7 +252,13 @@ final class TopicRetentionCommands {
             JsonNode preview = client.get(path);
             printOne(
                     consent.yes
-                            ? client.post(path, Map.of("positions", preview.path("positions")))
+                            ? client.post(
+                                    path,
+                                    Map.of(
+                                            "positions",
+                                            preview.path("positions"),
+                                            "permanent",
+                                            permanent))
                             : preview,
                     "messages",
                     "bytes",

@@ -29,7 +29,8 @@ import java.util.stream.Stream;
 @Command(
         name = "undelete",
         description = {
-            "Restores a topic, consumer group or JMS object within 24 hours of its deletion.",
+            "Restores a topic, consumer group or JMS object within 24 hours of its deletion or"
+                    + " purge.",
             "Without NAME, lists what can be undeleted. If the name is in use again, the messages"
                     + " of both are kept, and consumers return to their offsets at the time of the"
                     + " deletion."
@@ -164,7 +165,8 @@ public final class UndeleteCommand extends ConsoleCommand {
                 "nameInUse",
                 "state",
                 "id",
-                "problem");
+                "problem",
+                "purge");
     }
 
     private void report(JsonNode result) {
