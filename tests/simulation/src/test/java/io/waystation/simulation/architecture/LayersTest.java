@@ -121,6 +121,7 @@ class LayersTest {
     }
 
     @ArchTest static final ArchTests SETTINGS = ArchTests.in(ComponentSettingsRules.class);
+    @ArchTest static final ArchTests BROKER_TEXT = ArchTests.in(BrokerTextRules.class);
 
     @ArchTest
     static final ArchRule NO_CLASS_INITIALIZER_LOADS_LZ4 =
