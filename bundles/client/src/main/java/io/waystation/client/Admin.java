@@ -1,6 +1,5 @@
 package io.waystation.client;
 
-import io.waystation.wire.CodedMessage;
 import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.RequestCode;
 import io.waystation.wire.ResponseCode;
@@ -139,26 +138,14 @@ public final class Admin {
             response = invoke(address, request, RemotingCommand::bodyBytes);
         } catch (WaystationException e) {
             throw e.responseCode() == ResponseCode.REQUEST_CODE_NOT_SUPPORTED
-                    ? ofAnotherRelease(address, e)
+                    ? GroupCalls.ofAnotherRelease(address, e)
                     : e;
         }
         try {
             return decoder.apply(response);
         } catch (IllegalArgumentException e) {
-            throw ofAnotherRelease(address, e);
+            throw GroupCalls.ofAnotherRelease(address, e);
         }
-    }
-
-    private static WaystationException ofAnotherRelease(String address, RuntimeException cause) {
-        return new WaystationException(
-                Failure.UNAVAILABLE,
-                ResponseCode.REQUEST_CODE_NOT_SUPPORTED,
-                CodedMessage.of(
-                        "BROKER_OTHER_RELEASE",
-                        "The broker at {0} runs another release. Try again when all nodes have been"
-                                + " upgraded",
-                        address),
-                cause);
     }
 
     private Map<String, String> runtime(String address, RemotingCommand request) {

@@ -218,6 +218,18 @@ public final class GroupCalls {
                         group));
     }
 
+    static WaystationException ofAnotherRelease(String address, RuntimeException cause) {
+        return new WaystationException(
+                Failure.UNAVAILABLE,
+                ResponseCode.REQUEST_CODE_NOT_SUPPORTED,
+                CodedMessage.of(
+                        "BROKER_OTHER_RELEASE",
+                        "The broker at {0} runs another release. Try again when all nodes have been"
+                                + " upgraded",
+                        address),
+                cause);
+    }
+
     private enum Wait {
         NEVER,
         /** Only while the request has certainly had no effect. */
