@@ -15,6 +15,7 @@ import io.waystation.jms.WaystationConnectionFactory;
 
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -39,7 +40,9 @@ final class MessageWorkConsoleTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"en-US", "zh-CN"})
-    void queuesAndTopicsAreSafeToWorkWith(String tag) {
+    @CarriesOut(view = "JMS topic", value = "MOVE_JMS_MESSAGES")
+    @CarriesOut(view = "JMS queue", value = "PURGE_JMS_MESSAGES")
+    void queuesAndTopicsAreSafeToWorkWith(String tag, TestInfo test) {
         Browser.assumeInstalled();
         language = tag;
         node = ConsoleNode.start();
@@ -49,11 +52,13 @@ final class MessageWorkConsoleTest {
                 new WaystationConnectionFactory("waystation://" + node.nameServer())
                         .createContext(JMSContext.SESSION_TRANSACTED)) {
             browseAndRetry(jms);
+            retryIntoTopic(jms);
         }
         purgeQueue();
         resend();
         seeDeadLetter();
         purgeTopic();
+        AuditRecords.check(test, List.of(node.home()));
     }
 
     private void browseAndRetry(JMSContext jms) {
@@ -88,6 +93,24 @@ final class MessageWorkConsoleTest {
         browser.click("#submit");
         browser.seeText("body", text("so have no origin: 1.", "1 条消息是直接发送到该队列的"));
         picture("retry-failed");
+    }
+
+    private void retryIntoTopic(JMSContext jms) {
+        node.run("jms", "put", "NEWS", "--topic", "deliveriesMax=1");
+        JMSConsumer consumer = jms.createSharedDurableConsumer(jms.createTopic("NEWS"), "archive");
+        node.run("jms", "send", "NEWS", "--topic", "news");
+        assertNotNull(consumer.receive(TIMEOUT_MS));
+        jms.rollback();
+        browser.go("/jms/topic?name=NEWS");
+        browser.click("#jms-retry-dead-letters");
+        browser.click("#submit");
+        assertEquals("news", consumer.receiveBody(String.class, TIMEOUT_MS));
+        jms.commit();
+        assertEquals(
+                0,
+                node.run("jms", "retry-dead-letters", "NEWS", "--topic")
+                        .findValue("messages")
+                        .asInt());
     }
 
     private void purgeQueue() {

@@ -98,7 +98,7 @@ public final class Browser {
                         withCursor(new JmsFields(), candidate.getKey())
                                 .with(JmsField.MESSAGE, message.annotate(envelope))
                                 .with(JmsField.DELIVERY_COUNT, message.deliveryCount())
-                                .with(JmsField.HELD, isHeld && scope == Scope.ALL ? true : null));
+                                .with(JmsField.HELD, (isHeld && scope == Scope.ALL) ? true : null));
             }
         }
         if (next == null
