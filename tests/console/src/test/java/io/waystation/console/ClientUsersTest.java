@@ -192,6 +192,7 @@ final class ClientUsersTest {
         browser.click("#confirm");
         browser.seeNotification(
                 "The last client user cannot be removed while access control is on");
+        browser.click("#cancel");
         browser.click("#switch-access-control");
         browser.seeText("#preview", "Anyone who can reach");
         browser.click("#submit");

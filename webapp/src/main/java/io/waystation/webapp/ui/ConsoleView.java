@@ -3,9 +3,7 @@ package io.waystation.webapp.ui;
 import com.vaadin.flow.component.Component;
 import com.vaadin.flow.component.UI;
 import com.vaadin.flow.component.button.Button;
-import com.vaadin.flow.component.button.ButtonVariant;
 import com.vaadin.flow.component.dependency.JavaScript;
-import com.vaadin.flow.component.dialog.Dialog;
 import com.vaadin.flow.component.grid.Grid;
 import com.vaadin.flow.component.html.H2;
 import com.vaadin.flow.component.html.Paragraph;
@@ -22,6 +20,8 @@ import io.waystation.management.Action;
 import io.waystation.management.ManagementException;
 import io.waystation.management.core.connect.Omissions;
 import io.waystation.management.service.Operator;
+
+import org.jspecify.annotations.Nullable;
 
 import java.util.EnumSet;
 import java.util.List;
@@ -44,6 +44,9 @@ public abstract class ConsoleView extends VerticalLayout
     private final H2 title = new H2();
     private final EnumSet<Unknown> unknown = EnumSet.noneOf(Unknown.class);
     private TextField filter = new RowFilter("filter", this);
+
+    /** The form whose submitted work is running under the session lock. */
+    private transient @Nullable Form submitted;
 
     public ConsoleView(String titleKey) {
         this.titleKey = titleKey;
@@ -116,7 +119,8 @@ public abstract class ConsoleView extends VerticalLayout
     }
 
     public final Button button(String id, Runnable onClick) {
-        Button button = new Button(getTranslation("button." + id), event -> attempt(onClick));
+        Button button =
+                new Button(getTranslation("button." + id), Clicks.once(() -> attempt(onClick)));
         button.setId(id);
         return button;
     }
@@ -146,6 +150,16 @@ public abstract class ConsoleView extends VerticalLayout
      */
     public final boolean attempt(Runnable work, Consumer<ManagementException> onError) {
         return handleErrors(() -> showOmitted(Omissions.during(work)), onError);
+    }
+
+    /** Runs a form's work. The form shows its error, also one that occurs in the background. */
+    final boolean submit(Form form, Runnable work) {
+        submitted = form;
+        try {
+            return attempt(work, form::showError);
+        } finally {
+            submitted = null;
+        }
     }
 
     private void showOmitted(List<String> groups) {
@@ -203,19 +217,35 @@ public abstract class ConsoleView extends VerticalLayout
 
     /**
      * Runs a slow operation on a background thread. On success, runs {@code then} with the UI
-     * locked; on failure, shows an error notification.
+     * locked. A dialog that has submitted it stays open meanwhile, and shows a failure; otherwise a
+     * notification does.
      */
     public final void inBackground(Runnable work, Runnable then) {
-        inBackground(work, then, ConsoleView::showError);
+        Form form = submitted;
+        if (form == null) {
+            inBackground(work, then, ConsoleView::showError);
+            return;
+        }
+        form.awaitBackground();
+        Runnable finish =
+                () -> {
+                    form.finish();
+                    then.run();
+                };
+        start(work, finish, form::showError);
     }
 
     /**
      * Runs a slow operation on a background thread. Then, with the UI locked, runs {@code then} on
-     * success or passes the error message to {@code onError}.
+     * success or passes the error message to {@code onError}. A dialog that has submitted it closes
+     * at once.
      */
     public final void inBackground(Runnable work, Runnable then, Consumer<String> onError) {
+        start(work, then, e -> onError.accept(ErrorMessages.text(this, e)));
+    }
+
+    private void start(Runnable work, Runnable then, Consumer<ManagementException> handler) {
         UI ui = UI.getCurrent();
-        Consumer<ManagementException> handler = e -> onError.accept(ErrorMessages.text(this, e));
         Thread _ =
                 Thread.ofVirtual()
                         .name("console-action")
@@ -243,7 +273,7 @@ public abstract class ConsoleView extends VerticalLayout
         notification(text).addThemeName("contrast");
     }
 
-    static void showError(String text) {
+    public static void showError(String text) {
         notification(text).addThemeName("error");
     }
 
@@ -258,20 +288,9 @@ public abstract class ConsoleView extends VerticalLayout
      */
     public final void confirm(
             String action, String question, String consequence, Runnable confirmed) {
-        Dialog dialog = new Dialog(question, new Paragraph(consequence));
-        dialog.addClassName("confirmation");
-        dialog.setRole("alertdialog");
-        dialog.setCloseOnOutsideClick(false);
-        Button cancel = new Button(getTranslation("button.cancel"), _ -> dialog.close());
-        cancel.setId("cancel");
-
-        Button yes = button(action, confirmed);
-        yes.setId("confirm");
-        yes.addThemeVariants(ButtonVariant.LUMO_PRIMARY, ButtonVariant.LUMO_ERROR);
-        yes.addClickListener(_ -> dialog.close());
-        dialog.getFooter().add(cancel, yes);
-        dialog.open();
-        cancel.focus();
+        new Form(this, question)
+                .with(new Paragraph(consequence))
+                .openAsConfirmation("button." + action, confirmed);
     }
 
     /** Shows what a {@link Links#filtered} URL names. */

@@ -10,6 +10,7 @@ import com.vaadin.flow.component.dialog.Dialog;
 import com.vaadin.flow.component.html.Div;
 import com.vaadin.flow.component.orderedlayout.FlexComponent;
 import com.vaadin.flow.component.orderedlayout.VerticalLayout;
+import com.vaadin.flow.component.progressbar.ProgressBar;
 import com.vaadin.flow.component.textfield.IntegerField;
 import com.vaadin.flow.component.textfield.TextArea;
 
@@ -21,15 +22,27 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 
-/** A dialog with input fields. It stays open and shows the error if the request is rejected. */
+/**
+ * A dialog with input fields. It runs its work once, stays open until that has succeeded, also in
+ * the background, and shows the error if it fails. Callers must hold the session lock.
+ */
 public final class Form {
     private final ConsoleView view;
     private final Dialog dialog = new Dialog();
     private final VerticalLayout fields = new VerticalLayout();
     private final Div problem = new Div();
+    private final ProgressBar progress = new ProgressBar();
+    private final Button cancel = new Button("", Clicks.once(dialog::close));
+    private final Button submit = new Button();
     private final List<Check> checks = new ArrayList<>();
     private @Nullable HasValidation rejected;
     private boolean isDestructive;
+
+    /** What follows successful work, once the dialog has closed. */
+    private Runnable afterwards;
+
+    /** Whether the submitted work awaits a background thread or the answer to a question. */
+    private boolean isPending;
 
     private record Check(HasValidation field, BooleanSupplier isValid, String message) {}
 
@@ -37,11 +50,16 @@ public final class Form {
         this.view = view;
         dialog.setHeaderTitle(title);
         dialog.addClassName("form");
+        // The second click of a double-click on the opening button lands outside the dialog.
+        dialog.setCloseOnOutsideClick(false);
+        afterwards = view::attemptRefresh;
+        progress.setIndeterminate(true);
         fields.setPadding(false);
         fields.setAlignItems(FlexComponent.Alignment.STRETCH);
         problem.addClassName("form-problem");
         problem.getElement().setAttribute("role", "alert");
-        dialog.add(fields, problem);
+        dialog.add(fields, problem, progress);
+        setBusy(false);
     }
 
     public Form with(Component... components) {
@@ -92,9 +110,31 @@ public final class Form {
 
     /** Opens the dialog; {@code work} runs when it is submitted with valid input. */
     public void open(String submitKey, Runnable work) {
-        Button cancel = new Button(view.getTranslation("button.cancel"), event -> dialog.close());
         dialog.getFooter().add(cancel);
         openWithButton(submitKey, work);
+    }
+
+    /** Implements {@link ConsoleView#confirm}. */
+    void openAsConfirmation(String submitKey, Runnable work) {
+        // The work may delete what the page shows, so it decides whether to refresh.
+        afterwards = () -> {};
+        dialog.addClassName("confirmation");
+        dialog.setRole("alertdialog");
+        destructive().open(submitKey, work);
+        submit.setId("confirm");
+        cancel.setId("cancel");
+        cancel.focus();
+    }
+
+    /**
+     * Lets the submitted work ask before it continues with {@code confirmed}. The form stays open
+     * behind the question, so that the user can decline and correct the input.
+     *
+     * @param action the id of a button whose text names the action
+     */
+    public void ask(String action, String question, String consequence, Runnable confirmed) {
+        isPending = true;
+        view.confirm(action, question, consequence, () -> submit(confirmed));
     }
 
     /** Opens a dialog that only displays information, and therefore has nothing to cancel. */
@@ -103,7 +143,8 @@ public final class Form {
     }
 
     private void openWithButton(String submitKey, Runnable work) {
-        Button submit = new Button(view.getTranslation(submitKey), event -> submit(work));
+        submit.setText(view.getTranslation(submitKey));
+        submit.addClickListener(Clicks.once(() -> submit(work)));
         submit.setId("submit");
         submit.addThemeVariants(ButtonVariant.LUMO_PRIMARY);
         // Bind the Enter key to the submit button, unless the dialog has a text area or a row
@@ -125,17 +166,44 @@ public final class Form {
     }
 
     private void submit(Runnable work) {
+        // A dialog that has closed still receives events until its animation ends.
+        if (!dialog.isOpened() || progress.isVisible()) {
+            return;
+        }
         problem.setText("");
         if (rejected != null) {
             rejected.setInvalid(false);
         }
-        if (validate() && view.attempt(work, this::showError)) {
-            dialog.close();
-            view.attemptRefresh();
+        isPending = false;
+        if (validate() && view.submit(this, work) && !isPending) {
+            finish();
         }
     }
 
-    private void showError(ManagementException error) {
+    /** Keeps the dialog open until {@link #finish} or {@link #showError}. */
+    void awaitBackground() {
+        isPending = true;
+        setBusy(true);
+    }
+
+    /** Closing a busy dialog does not cancel its work, and the button says so. */
+    private void setBusy(boolean isBusy) {
+        progress.setVisible(isBusy);
+        submit.setEnabled(!isBusy);
+        cancel.setText(view.getTranslation(isBusy ? "button.close" : "button.cancel"));
+    }
+
+    void finish() {
+        dialog.close();
+        afterwards.run();
+    }
+
+    void showError(ManagementException error) {
+        setBusy(false);
+        if (!dialog.isOpened()) {
+            ConsoleView.showError(ErrorMessages.text(view, error));
+            return;
+        }
         rejected = ErrorMessages.showAtField(fields, error).orElse(null);
         if (rejected == null) {
             problem.setText(ErrorMessages.text(view, error));

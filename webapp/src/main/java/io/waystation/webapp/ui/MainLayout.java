@@ -69,7 +69,7 @@ public final class MainLayout extends AppLayout implements BeforeEnterObserver {
                 new Button(
                         getTranslation("search.title"),
                         VaadinIcon.SEARCH.create(),
-                        _ -> new SearchDialog().open());
+                        Clicks.once(() -> new SearchDialog().open()));
         button.setId("search");
         button.setSuffixComponent(new Span("Ctrl K"));
         button.addClickShortcut(Key.KEY_K, KeyModifier.CONTROL).setBrowserDefaultAllowed(false);
@@ -103,14 +103,16 @@ public final class MainLayout extends AppLayout implements BeforeEnterObserver {
         button.setAriaLabel(getTranslation("layout.colours"));
         button.setId("colours");
         button.addThemeVariants(ButtonVariant.LUMO_TERTIARY);
-        button.addClickListener(event -> {
-            boolean isDark =
-                    VaadinSession.getCurrent().getAttribute(ColorScheme.Value.class)
-                            == ColorScheme.Value.DARK;
-            ColorScheme.Value next = isDark ? ColorScheme.Value.LIGHT : ColorScheme.Value.DARK;
-            VaadinSession.getCurrent().setAttribute(ColorScheme.Value.class, next);
-            UI.getCurrent().getPage().setColorScheme(next);
-        });
+        button.addClickListener(
+                Clicks.once(() -> {
+                    boolean isDark =
+                            VaadinSession.getCurrent().getAttribute(ColorScheme.Value.class)
+                                    == ColorScheme.Value.DARK;
+                    ColorScheme.Value next =
+                            isDark ? ColorScheme.Value.LIGHT : ColorScheme.Value.DARK;
+                    VaadinSession.getCurrent().setAttribute(ColorScheme.Value.class, next);
+                    UI.getCurrent().getPage().setColorScheme(next);
+                }));
         return button;
     }
 
@@ -123,7 +125,8 @@ public final class MainLayout extends AppLayout implements BeforeEnterObserver {
     private Button signOut() {
         Button button =
                 new Button(
-                        getTranslation("layout.signOut"), event -> CurrentUser.signOutEverywhere());
+                        getTranslation("layout.signOut"),
+                        Clicks.once(CurrentUser::signOutEverywhere));
         button.setId("sign-out");
         button.addThemeVariants(ButtonVariant.LUMO_TERTIARY);
         return button;

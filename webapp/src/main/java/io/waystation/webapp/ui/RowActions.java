@@ -86,10 +86,8 @@ public final class RowActions<T> {
                     "label" + entry.index, row -> entry.applies.test(row) ? entry.label : "");
             renderer.withFunction(
                     "run" + entry.index,
-                    row ->
-                            rows.find(rows.getId(row).toString())
-                                    .ifPresent(latest ->
-                                            view.attempt(() -> entry.work.accept(latest))));
+                    (row, clicks) ->
+                            Clicks.once(clicks.path(0).asInt(), () -> run(entry, rows, row)));
         }
         Grid.Column<T> column =
                 grid.addColumn(renderer)
@@ -98,6 +96,11 @@ public final class RowActions<T> {
                         .setTextAlign(ColumnTextAlign.END);
         fit(column, rows);
         rows.whenReplaced(() -> fit(column, rows));
+    }
+
+    private void run(Entry<T> entry, Rows<T> rows, T row) {
+        rows.find(rows.getId(row).toString())
+                .ifPresent(latest -> view.attempt(() -> entry.work.accept(latest)));
     }
 
     /**
@@ -144,7 +147,8 @@ public final class RowActions<T> {
         return String.format(
                 Locale.ROOT,
                 "${item.label%1$d ? html`<button class=\"row-action\" data-action=\"%2$s\""
-                    + " data-row=${item.row} @click=${run%1$d}>${item.label%1$d}</button>` : ''}",
+                        + " data-row=${item.row} @click=${click => run%1$d(click.detail)}>"
+                        + "${item.label%1$d}</button>` : ''}",
                 entry.index,
                 entry.id);
     }

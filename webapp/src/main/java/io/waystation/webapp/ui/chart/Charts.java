@@ -13,6 +13,7 @@ import io.waystation.management.monitoring.metrics.Period;
 import io.waystation.management.monitoring.metrics.PrimaryChange;
 import io.waystation.management.monitoring.metrics.Timeline;
 import io.waystation.management.service.Operator;
+import io.waystation.webapp.ui.Clicks;
 import io.waystation.webapp.ui.ConsoleView;
 
 import org.jspecify.annotations.Nullable;
@@ -67,7 +68,7 @@ public final class Charts extends Div {
                 .addEventData(TO);
         zoomOut.setId("zoom-out");
         zoomOut.setVisible(false);
-        zoomOut.addClickListener(_ -> change(view, new Range(range.period, 0, 0)));
+        zoomOut.addClickListener(Clicks.once(() -> change(view, new Range(range.period, 0, 0))));
         Select<Period> select = new Select<>();
         select.setId("period");
         select.setWidth("8rem");

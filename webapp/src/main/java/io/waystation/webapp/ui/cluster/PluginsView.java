@@ -20,6 +20,7 @@ import io.waystation.management.cluster.plugin.rollout.PluginOverview.Entry;
 import io.waystation.management.cluster.plugin.rollout.PluginOverview.Source;
 import io.waystation.management.monitoring.alert.ClusterSettings;
 import io.waystation.management.service.Operator;
+import io.waystation.webapp.ui.Clicks;
 import io.waystation.webapp.ui.CurrentUser;
 import io.waystation.webapp.ui.Form;
 import io.waystation.webapp.ui.Links;
@@ -172,7 +173,7 @@ public final class PluginsView extends LiveView<PluginsView.Data> {
                 actions.add(
                         new Button(
                                 offer.plugin() + ": " + offer.name(),
-                                _ -> promptForArguments(offer)));
+                                Clicks.once(() -> promptForArguments(offer))));
             }
         }
         if (before == null || !before.panels().equals(data.panels())) {

@@ -7,6 +7,7 @@ import com.vaadin.flow.component.html.Paragraph;
 import com.vaadin.flow.component.progressbar.ProgressBar;
 
 import io.waystation.management.messaging.browse.BulkResend;
+import io.waystation.webapp.ui.Clicks;
 import io.waystation.webapp.ui.ConsoleView;
 
 import java.util.concurrent.atomic.AtomicLong;
@@ -51,7 +52,8 @@ final class ResendDialog extends Dialog {
 
     private final ProgressBar bar = new ProgressBar();
     private final Paragraph status = new Paragraph();
-    private final Button close = new Button(getTranslation("button.stop-resend"), event -> close());
+    private final Button close =
+            new Button(getTranslation("button.stop-resend"), Clicks.once(this::close));
     private final Kind kind;
     private final long total;
     private volatile boolean stopped;

@@ -8,6 +8,7 @@ import com.vaadin.flow.component.select.Select;
 
 import io.waystation.management.messaging.trace.MessageTrace;
 import io.waystation.management.messaging.trace.TraceResult;
+import io.waystation.webapp.ui.Clicks;
 import io.waystation.webapp.ui.ConsoleView;
 import io.waystation.webapp.ui.Formats;
 import io.waystation.webapp.ui.RowFilter;
@@ -36,7 +37,7 @@ final class TraceDialog extends Dialog {
         configureChoice();
         add(gaps, none, choice, pane);
         getHeader().add(new RowFilter("dialog-filter", pane));
-        Button close = new Button(getTranslation("button.close"), event -> close());
+        Button close = new Button(getTranslation("button.close"), Clicks.once(this::close));
         close.setId("close-trace");
         getFooter().add(view.button("refresh-trace", this::refresh), close);
         refresh();

@@ -103,6 +103,8 @@ public final class RepairForm {
         String chosen = choice.getOptionalValue().orElse("");
         String incomplete = view.getTranslation("resilience.incomplete");
         isRunning.set(true);
+        // A repair can take an hour, so the dialog makes way for the page, which shows its
+        // progress.
         view.inBackground(
                 () -> {
                     try {
@@ -111,7 +113,11 @@ public final class RepairForm {
                         isRunning.set(false);
                     }
                 },
-                view.getTranslation("resilience.done"));
+                () -> {
+                    view.showInfo(view.getTranslation("resilience.done"));
+                    view.refresh();
+                },
+                ConsoleView::showError);
     }
 
     private void repair(String chosen, String incomplete) {

@@ -22,6 +22,7 @@ import io.waystation.management.lifecycle.setup.NodeJoin;
 import io.waystation.management.lifecycle.setup.SetupCheck;
 import io.waystation.management.service.Management;
 import io.waystation.spi.text.Text;
+import io.waystation.webapp.ui.Clicks;
 import io.waystation.webapp.ui.CurrentUser;
 import io.waystation.webapp.ui.ErrorMessages;
 import io.waystation.webapp.ui.HelpLink;
@@ -180,10 +181,12 @@ public final class JoinView extends VerticalLayout implements BeforeEnterObserve
     }
 
     private HorizontalLayout buttons(String id, Runnable forward, Runnable back) {
-        Button next = new Button(getTranslation("button." + id), _ -> attempt(forward));
+        Button next =
+                new Button(getTranslation("button." + id), Clicks.once(() -> attempt(forward)));
         next.setId(id);
         next.addThemeVariants(ButtonVariant.LUMO_PRIMARY);
-        Button previous = new Button(getTranslation("button.back"), _ -> attempt(back));
+        Button previous =
+                new Button(getTranslation("button.back"), Clicks.once(() -> attempt(back)));
         previous.setId("back");
         return new HorizontalLayout(next, previous);
     }

@@ -18,6 +18,7 @@ import com.vaadin.flow.router.Route;
 
 import io.waystation.management.ManagementException;
 import io.waystation.management.security.oidc.OidcException;
+import io.waystation.webapp.ui.Clicks;
 import io.waystation.webapp.ui.CurrentUser;
 import io.waystation.webapp.ui.ErrorMessages;
 import io.waystation.webapp.ui.HelpLink;
@@ -41,7 +42,7 @@ public final class LoginView extends VerticalLayout
 
     public LoginView() {
         addClassName("door");
-        Button submit = new Button(getTranslation("login.submit"), event -> signIn());
+        Button submit = new Button(getTranslation("login.submit"), Clicks.once(this::signIn));
         submit.addThemeVariants(ButtonVariant.LUMO_PRIMARY);
         submit.addClickShortcut(Key.ENTER);
         name.setId("name");
@@ -64,7 +65,7 @@ public final class LoginView extends VerticalLayout
                         provider.isEmpty()
                                 ? getTranslation("login.oidc")
                                 : getTranslation("login.oidcNamed", provider),
-                        _ ->
+                        Clicks.once(() ->
                                 UI.getCurrent()
                                         .getPage()
                                         .setLocation(
@@ -74,7 +75,7 @@ public final class LoginView extends VerticalLayout
                                                         + "="
                                                         + URLEncoder.encode(
                                                                 Links.requested(UI.getCurrent()),
-                                                                StandardCharsets.UTF_8)));
+                                                                StandardCharsets.UTF_8))));
         button.setId("oidc");
         add(button);
     }

@@ -20,6 +20,7 @@ import io.waystation.management.lifecycle.setup.NodeSetup;
 import io.waystation.management.security.secrets.Secrets;
 import io.waystation.management.security.secrets.SecretsStatus;
 import io.waystation.management.service.Management;
+import io.waystation.webapp.ui.Clicks;
 import io.waystation.webapp.ui.CurrentUser;
 import io.waystation.webapp.ui.ErrorMessages;
 import io.waystation.webapp.ui.HelpLink;
@@ -89,7 +90,7 @@ public final class SetupView extends VerticalLayout
         problem.setId("problem");
         problem.addClassName("problem");
         problem.getElement().setAttribute("role", "alert");
-        Button submit = new Button(getTranslation("setup.submit"), event -> setUp());
+        Button submit = new Button(getTranslation("setup.submit"), Clicks.once(this::setUp));
         submit.addThemeVariants(ButtonVariant.LUMO_PRIMARY);
         submit.addClickShortcut(Key.ENTER);
         submit.setId("submit");

@@ -13,6 +13,7 @@ import io.waystation.management.messaging.quarantine.Quarantines;
 import io.waystation.management.messaging.quarantine.Republished;
 import io.waystation.management.messaging.quarantine.Republished.Count;
 import io.waystation.management.service.Operator;
+import io.waystation.webapp.ui.Clicks;
 import io.waystation.webapp.ui.ConsoleView;
 import io.waystation.webapp.ui.DataGrid;
 import io.waystation.webapp.ui.RowFilter;
@@ -54,8 +55,8 @@ final class RepublishDialog extends Dialog {
         submit.setId("submit");
         submit.setText(getTranslation("button.republish"));
         submit.addThemeVariants(ButtonVariant.LUMO_PRIMARY);
-        submit.addClickListener(event -> run(false));
-        Button close = new Button(getTranslation("button.close"), event -> close());
+        submit.addClickListener(Clicks.once(() -> run(false)));
+        Button close = new Button(getTranslation("button.close"), Clicks.once(this::close));
         close.setId("close");
         getFooter().add(close, submit);
         addDetachListener(event -> isClosed = true);
