@@ -1,5 +1,6 @@
 package io.waystation.drlink;
 
+import io.waystation.spi.text.Text;
 import io.waystation.spi.GroupName;
 
 /** Formats the CLI commands that status details, alarms and errors recommend. */
@@ -14,7 +15,7 @@ final class Advice {
         return "'waystation dr reseed --site %s --group %s'".formatted(site, group);
     }
 
-    static String ifLost(String lostSite, String site, GroupName group) {
-        return "If site %s is lost, run %s".formatted(lostSite, failover(site, group));
+    static Text ifLost(String lostSite, String site, GroupName group) {
+        return Text.of("SITE_IF_LOST", "If site {0} is lost, run {1}", lostSite, failover(site, group));
     }
 }

@@ -159,16 +159,15 @@ record LinkStates(LinkOptions options, Topology topology) {
             }
             SiteRole role = only.status().role();
             return role == SiteRole.FENCED || role == SiteRole.STALE
-                    ? Text.plain(Advice.ifLost(options.otherThan(site), site, group))
+                    ? Advice.ifLost(options.otherThan(site), site, group)
                     : Text.EMPTY;
         }
-        return Text.plain(adviceOnConflict(group, masters));
+        return adviceOnConflict(group, masters);
     }
 
-    private static String adviceOnConflict(GroupName group, List<ReplicaView> masters) {
+    private static Text adviceOnConflict(GroupName group, List<ReplicaView> masters) {
         if (masters.size() == 2 && masters.stream().allMatch(ReplicaView::isPrimary)) {
-            return "Both sites are primaries. Move the copy of one to its quarantine with "
-                    + commands(masters, site -> Advice.reseed(site, group));
+            return Text.of("SITES_BOTH_PRIMARY", "Both sites are primaries. Move the copy of one to its quarantine with {0}", commands(masters, site -> Advice.reseed(site, group)));
         }
         List<ReplicaView> copies =
                 masters.stream()
@@ -179,16 +178,15 @@ record LinkStates(LinkOptions options, Topology topology) {
                         .anyMatch(master ->
                                 master.isPrimary()
                                         || master.status().role() == SiteRole.UNLINKED)) {
-            return "";
+            return Text.EMPTY;
         }
-        return "Neither site is the primary. Unless a switchover is in progress, choose the copy to continue with: %s. What only the other site has is quarantined there"
-                .formatted(commands(copies, site -> Advice.failover(site, group)));
+        return Text.of("SITES_NO_PRIMARY", "Neither site is the primary. Unless a switchover is in progress, choose the copy to continue with: {0}. What only the other site has is quarantined there", commands(copies, site -> Advice.failover(site, group)));
     }
 
-    private static String commands(List<ReplicaView> masters, UnaryOperator<String> forSite) {
+    private static Text commands(List<ReplicaView> masters, UnaryOperator<String> forSite) {
         return masters.stream()
-                .map(master -> forSite.apply(master.node().site()))
-                .collect(Collectors.joining(" or "));
+                .map(master -> Text.plain(forSite.apply(master.node().site())))
+.reduce((first, second) -> Text.of("COMMAND_OR", "{0} or {1}", first, second)).orElse(Text.EMPTY);
     }
 
     private static Optional<Text> problem(Stream<ReplicaView> replicas) {

@@ -64,6 +64,11 @@ public final class ErrorMessages {
         return Texts.isChinese(UI.getCurrent().getLocale()) ? chinese(text) : text.toString();
     }
 
+    /** Returns an English detail to follow a translated cause. Other languages omit it. */
+    public static String aside(String english) {
+        return english.isEmpty() || Texts.isChinese(UI.getCurrent().getLocale()) ? "" : " (" + english + ")";
+    }
+
     /** Translates a text by its code. One without a known code stays in English. */
     static String chinese(Text text) {
         List<String> arguments = text.arguments().stream().map(ErrorMessages::chinese).toList();

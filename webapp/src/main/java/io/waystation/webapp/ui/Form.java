@@ -110,7 +110,8 @@ public final class Form {
 
     /** Opens the dialog; {@code work} runs when it is submitted with valid input. */
     public void open(String submitKey, Runnable work) {
-        dialog.getFooter().add(cancel);
+        cancel.setId("cancel");
+dialog.getFooter().add(cancel);
         openWithButton(submitKey, work);
     }
 
@@ -122,7 +123,7 @@ public final class Form {
         dialog.setRole("alertdialog");
         destructive().open(submitKey, work);
         submit.setId("confirm");
-        cancel.setId("cancel");
+        
         cancel.focus();
     }
 
@@ -143,7 +144,8 @@ public final class Form {
     }
 
     private void openWithButton(String submitKey, Runnable work) {
-        submit.setText(view.getTranslation(submitKey));
+        checkNumbers(fields);
+submit.setText(view.getTranslation(submitKey));
         submit.addClickListener(Clicks.once(() -> submit(work)));
         submit.setId("submit");
         submit.addThemeVariants(ButtonVariant.LUMO_PRIMARY);
@@ -159,6 +161,13 @@ public final class Form {
         }
         dialog.getFooter().add(submit);
         dialog.open();
+    }
+
+    private void checkNumbers(Component component) {
+        if (component instanceof WholeNumberField field) {
+            check(field, () -> !field.isVisible() || field.isReadable(), "field.whole");
+        }
+        component.getChildren().forEach(this::checkNumbers);
     }
 
     private static boolean hasTextArea(Component component) {

@@ -86,15 +86,30 @@ public final class Formats {
         UI ui = UI.getCurrent();
         Duration time = Duration.ofMillis(ms);
         if (time.toDays() > 0) {
-            return ui.getTranslation("duration.days", time.toDays(), time.toHoursPart());
-        }
-        if (time.toHours() > 0) {
-            return ui.getTranslation("duration.hours", time.toHours(), time.toMinutesPart());
-        }
-        if (time.toMinutes() > 0) {
-            return ui.getTranslation("duration.minutes", time.toMinutes(), time.toSecondsPart());
-        }
+ return units(ui, "days", time.toDays(), time.toHoursPart());
+ }
+ if (time.toHours() > 0) {
+ return units(ui, "hours", time.toHours(), time.toMinutesPart());
+ }
+ if (time.toMinutes() > 0) {
+ return units(ui, "minutes", time.toMinutes(), time.toSecondsPart());
+ }
         return ms < 0 ? NONE : ui.getTranslation("duration.seconds", ms / 1000.0);
+    }
+
+    private static String units(UI ui, String larger, long count, int rest) {
+        return ui.getTranslation("duration." + larger + (rest == 0 ? ".whole" : ""), count, rest);
+    }
+
+    /** Adds the size or duration to the value of a setting whose name says that it is one. */
+    public static String setting(String name, String value) {
+        if (!value.matches("[1-9][0-9]{3,17}")) {
+            return value;
+        }
+        if (name.endsWith("Ms")) {
+            return value + " (" + duration(Long.parseLong(value)) + ")";
+        }
+        return name.startsWith("bytes") ? value + " (" + bytes(Long.parseLong(value)) + ")" : value;
     }
 
     /** Keeps a number and its unit on one line. */

@@ -43,7 +43,7 @@ public final class PlanForm {
                             .map(step ->
                                     view.getTranslation(
                                             "topology.step." + step.kind(),
-                                            step.arguments().toArray()))
+                                            step.arguments().stream().map(ErrorMessages::translate).toArray()))
                             .toList(),
                     plan.obstacles());
         }

@@ -21,6 +21,8 @@ import java.util.stream.Stream;
 final class TextsTest {
     private static final Pattern ARGUMENT = Pattern.compile("\\{\\d+");
 
+    private static final Pattern KEY_IN_BUNDLE = Pattern.compile("(?m)^([\\w.-]+) *=");
+
     private static final Pattern KEY_IN_SOURCE =
             Pattern.compile(
                     "(?:getTranslation|\\.(?:text|link|time|number))\\(\\s*\"(\\w+(?:\\.\\w+)+)\"[,)]");
@@ -41,6 +43,20 @@ final class TextsTest {
         for (String bundle : Texts.BUNDLES) {
             Texts.load(bundle).stringPropertyNames().forEach(key -> assertTrue(keys.add(key), key));
         }
+    }
+
+    /** The second text would silently replace the first, on a page where it means something else. */
+    @Test
+    void noKeyIsInOneBundleTwice() throws IOException {
+        Set<String> repeated = new TreeSet<>();
+        try (Stream<Path> files = Files.list(Path.of("src/main/resources/io/waystation/webapp/texts"))) {
+            for (Path file : files.toList()) {
+                Set<String> keys = new HashSet<>();
+                KEY_IN_BUNDLE.matcher(Files.readString(file)).results().map(match -> match.group(1))
+                        .filter(key -> !keys.add(key)).forEach(repeated::add);
+            }
+        }
+        assertEquals(Set.of(), repeated);
     }
 
     /** The browser tests miss the texts of panels that appear only after a fault. */

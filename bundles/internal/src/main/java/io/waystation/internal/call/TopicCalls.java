@@ -14,7 +14,13 @@ public final class TopicCalls {
     public static final BrokerCall<Holdings, StorageStatus> STORAGE =
             BrokerCall.of("topics.storage", Holdings.class, StorageStatus.class).local();
 
+    /** Lists the cluster's automatically created topics, which a new broker group adopts. */
+    public static final BrokerCall<None, TopicNames> AUTOMATIC = BrokerCall.of("topics.automatic", None.class, TopicNames.class);
+
     private TopicCalls() {}
+
+    /** The names of some topics, in no particular order. */
+    public record TopicNames(List<String> names) {}
 
     /**
      * What one broker group knows about a topic, which it need not have.

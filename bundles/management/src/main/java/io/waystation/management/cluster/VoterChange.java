@@ -32,7 +32,7 @@ public record VoterChange(List<String> voters, int mayFail, String effect, Text 
     static VoterChange adding(Set<String> cluster, Set<String> desired, List<String> nodes) {
         Set<String> voters = new TreeSet<>(desired);
         voters.addAll(nodes);
-        Text obstacle = Text.EMPTY;
+        Text obstacle = missing(nodes);
         for (String node : nodes) {
             if (!cluster.contains(node)) {
                 obstacle = Text.of("VOTER_UNKNOWN", "there is no node {0}", node);
@@ -57,7 +57,7 @@ public record VoterChange(List<String> voters, int mayFail, String effect, Text 
      */
     static VoterChange removing(Set<String> desired, List<String> nodes) {
         Set<String> voters = new TreeSet<>(desired);
-        Text obstacle = Text.EMPTY;
+        Text obstacle = missing(nodes);
         for (String node : nodes) {
             if (!voters.remove(node)) {
                 obstacle =
@@ -71,6 +71,10 @@ public record VoterChange(List<String> voters, int mayFail, String effect, Text 
         return of(
                 voters,
                 voters.isEmpty() ? Text.of("LAST_VOTER", "no voter would remain") : obstacle);
+    }
+
+    private static Text missing(List<String> nodes) {
+        return nodes.isEmpty() ? Text.of("VOTERS_EMPTY", "Select at least one node") : Text.EMPTY;
     }
 
     private static VoterChange of(Set<String> voters, Text obstacle) {

@@ -1,5 +1,6 @@
 package io.waystation.management.messaging;
 
+import io.waystation.spi.text.Text;
 import io.waystation.client.GroupTopics;
 import io.waystation.client.Puller;
 import io.waystation.internal.call.TopicCalls;
@@ -23,21 +24,21 @@ import java.util.stream.Stream;
  */
 record RemovalObstacles(Cluster cluster, Predicate<Resource> isVisible) {
 
-    /** Describes those messages, or returns an empty string if there are none. */
-    String describe(GroupTopics group, String topic) {
+    /** Describes those messages, or returns an empty text if there are none. */
+    Text describe(GroupTopics group, String topic) {
         // A message moves from the scheduled or half state to the topic, and from there to a retry
         // topic. Count in the same order, so that a message that moves during the count is not
         // missed.
         long pending = group.waiting(topic);
         if (pending != 0) {
-            return (pending < 0 ? "perhaps some" : pending) + " scheduled or half messages";
+            return pending < 0 ? Text.of("LEFT_PENDING_UNKNOWN", "perhaps some scheduled or half messages") : Text.of("LEFT_PENDING", "{0} scheduled or half messages", pending);
         }
-        List<String> left = unconsumed(group, topic);
+        List<Text> left = unconsumed(group, topic);
         TopicCalls.Figures figures =
                 cluster.call(group.master(), TopicCalls.SUMMARY, new TopicName(topic));
         long unimported = figures.unimported();
         if (unimported > 0) {
-            left.add(unimported + " messages for a linked JMS destination");
+            left.add(Text.of("LEFT_FOR_JMS", "{0} messages for a linked JMS destination", unimported));
         }
         long ageMs = figures.promisedAgeMs();
         long promised = ageMs == 0 ? 0 : countYoungerThan(group, topic, ageMs);
@@ -48,18 +49,18 @@ record RemovalObstacles(Cluster cluster, Predicate<Resource> isVisible) {
                             .map(TopicSummary.Limit::policy)
                             .findAny()
                             .orElse("");
-            left.add(promised + " messages within the age that policy '" + policy + "' promises");
+            left.add(Text.of("LEFT_PROMISED", "{0} messages within the age that policy '{1}' promises", promised, policy));
         }
-        return String.join(", ", left);
+        return Text.join(", ", left);
     }
 
-    private List<String> unconsumed(GroupTopics group, String topic) {
+    private List<Text> unconsumed(GroupTopics group, String topic) {
         // A consumer group in any broker group is a reader.
         Set<String> consumers = cluster.completeAdmin().consumerGroups(topic);
         long unread = consumers.isEmpty() ? group.messages(topic) : 0;
-        List<String> left = new ArrayList<>();
+        List<Text> left = new ArrayList<>();
         if (unread > 0) {
-            left.add(unread + " messages that no consumer group has asked for");
+            left.add(Text.of("LEFT_UNASKED", "{0} messages that no consumer group has asked for", unread));
         }
         for (String consumer : consumers) {
             long own = group.backlog(consumer, topic);
@@ -69,11 +70,8 @@ record RemovalObstacles(Cluster cluster, Predicate<Resource> isVisible) {
                             .mapToLong(popRetries -> group.backlog(consumer, popRetries))
                             .sum();
             if (own + retries > 0) {
-                String name =
-                        isVisible.test(Resource.group(consumer))
-                                ? consumer
-                                : "another consumer group";
-                left.add(own + retries + " messages for " + name);
+                Text name = isVisible.test(Resource.group(consumer)) ? Text.plain(consumer) : Text.of("LEFT_HIDDEN_GROUP", "another consumer group");
+                left.add(Text.of("LEFT_FOR_GROUP", "{0} messages for {1}", own + retries, name));
             }
         }
         return left;

@@ -1,5 +1,6 @@
 package io.waystation.management.messaging;
 
+import io.waystation.spi.text.Text;
 import io.waystation.client.Admin;
 import io.waystation.client.GroupTopics;
 import io.waystation.client.LossConsent;
@@ -233,7 +234,7 @@ final class TopicAssignment {
     private TopicMove remove(TopicMove move, TopicConfig settings) {
         GroupTopics topics = topicsOf(move.group());
         topics.put(permitted(settings, settings.perm() & ~QueueData.PERM_WRITE));
-        String left = describeUnconsumed(move);
+        Text left = describeUnconsumed(move);
         if (left.isEmpty()) {
             new ReaderHandover(cluster, move.group(), desired).keepReaders(move.topic());
             // The obstacles cover more than the unread messages.
@@ -246,7 +247,7 @@ final class TopicAssignment {
         return settings.withAccess(permissions, settings.order());
     }
 
-    private String describeUnconsumed(TopicMove move) {
+    private Text describeUnconsumed(TopicMove move) {
         return obstacles.describe(topicsOf(move.group()), move.topic());
     }
 

@@ -1,5 +1,9 @@
 package io.waystation.management.service;
 
+import java.util.HashMap;
+import java.util.function.LongSupplier;
+import io.waystation.management.cluster.HandOver;
+import io.waystation.management.core.connect.Replica;
 import io.waystation.management.ManagementException;
 import io.waystation.management.cluster.MasterBalance;
 import io.waystation.management.core.connect.BrokerGroup;
@@ -20,13 +24,20 @@ import java.util.function.BooleanSupplier;
 
 /**
  * Rebalances masters across the nodes after failovers, once no group's master or in-sync set has
- * changed for a configured time. Among the nodes that can reach each other, only one rebalances.
+ * changed for a configured time. Among the nodes that can reach each other, only one rebalances. The wait is short after a rolling restart or a change of zone, which are no sign of instability.
  * Called from one thread; does not block.
  */
 final class MasterRebalancer {
 
     private static final Logger LOG = LoggerFactory.getLogger(MasterRebalancer.class);
 
+    /** For how long a rolling restart or a change of zone shortens the wait. */
+    private static final long MAINTENANCE_MS = TimeUnit.MINUTES.toMillis(5);
+
+    private static final long QUIET_AFTER_MAINTENANCE_MS = TimeUnit.SECONDS.toMillis(5);
+
+    private final String self;
+    private final LongSupplier restartedMs;
     private final KeyValueCache settings;
     private final BooleanSupplier isOnDuty;
     private final Runnable work;
@@ -38,6 +49,11 @@ final class MasterRebalancer {
 
     private long sinceMs;
 
+    /** The zone in which each node was last seen. */
+    private final Map<String, String> zones = new HashMap<>();
+
+    private long zoneChangedMs = Long.MIN_VALUE;
+
     private record Roles(String master, List<String> inSync) {
         static Roles of(BrokerGroup group) {
             return new Roles(group.master(), group.inSync().stream().sorted().toList());
@@ -47,12 +63,16 @@ final class MasterRebalancer {
     /**
      * Creates a rebalancer.
      *
+     * @param self this node's id
+     * @param restartedMs when the latest rolling restart succeeded, or {@link Long#MIN_VALUE}
      * @param isOnDuty whether this node is the one that rebalances
      * @param work performs the rebalancing; blocks
      * @param executor the executor that runs {@code work}
      */
     MasterRebalancer(
-            KeyValueCache settings, BooleanSupplier isOnDuty, Runnable work, Executor executor) {
+            String self, LongSupplier restartedMs, KeyValueCache settings, BooleanSupplier isOnDuty, Runnable work, Executor executor) {
+this.self = self;
+this.restartedMs = restartedMs;
         this.settings = settings;
         this.isOnDuty = isOnDuty;
         this.work = work;
@@ -71,16 +91,39 @@ final class MasterRebalancer {
             lastRoles = now;
             sinceMs = nowMs;
         }
-        long quietMs =
-                TimeUnit.SECONDS.toMillis(Setting.SPREAD_SECONDS.numberIn(settings.current()));
-        boolean isStable = quietMs > 0 && nowMs - sinceMs >= quietMs;
-        if (isStable
-                && !MasterBalance.plan(groups, failing).isEmpty()
-                && isOnDuty.getAsBoolean()
-                && isBusy.compareAndSet(false, true)) {
+        groups.forEach(group -> group.replicas().forEach(replica -> noteZone(replica, nowMs)));
+        List<HandOver> plan = MasterBalance.plan(groups, failing);
+        if (!plan.isEmpty() && isDue(nowMs, groups, plan) && isBusy.compareAndSet(false, true)) {
             sinceMs = nowMs;
             executor.execute(this::rebalance);
         }
+    }
+
+    private void noteZone(Replica replica, long nowMs) {
+        String before = replica.zone().isEmpty() ? null : zones.put(replica.node(), replica.zone());
+        if (before != null && !before.equals(replica.zone())) {
+            zoneChangedMs = nowMs;
+        }
+    }
+
+    private boolean isDue(long nowMs, List<BrokerGroup> groups, List<HandOver> plan) {
+        long quietMs = TimeUnit.SECONDS.toMillis(Setting.SPREAD_SECONDS.numberIn(settings.current()));
+        if (quietMs == 0) {
+            return false;
+        }
+        if (nowMs - sinceMs >= quietMs) {
+            return isOnDuty.getAsBoolean();
+        }
+        if (nowMs - sinceMs < QUIET_AFTER_MAINTENANCE_MS
+                || groups.stream().anyMatch(group -> group.inSyncCount() < group.members().size())) {
+            return false;
+        }
+        if (restartedMs.getAsLong() > nowMs - MAINTENANCE_MS) {
+            return isOnDuty.getAsBoolean();
+        }
+        // The node on duty has not seen the change if it was its own. A node with too many masters
+        // has, because it has not restarted.
+        return zoneChangedMs > nowMs - MAINTENANCE_MS && plan.getFirst().from().equals(self);
     }
 
     private void rebalance() {

@@ -1,5 +1,8 @@
 package io.waystation.management.service;
 
+import io.waystation.management.core.operation.Operation;
+import io.waystation.management.core.operation.OperationLedger;
+import io.waystation.management.core.operation.OperationType;
 import io.waystation.internal.tls.NodeTls;
 import io.waystation.internal.transport.NodeTransport;
 import io.waystation.management.cluster.Nodes;
@@ -113,13 +116,20 @@ final class SamplingFeature implements ManagementFeature {
                 node.get(AlarmBoard.class),
                 node.get(KeyValueCache.class),
                 node.get(Notifiers.class),
-                new MasterRebalancer(
+                new MasterRebalancer(self.id(), () -> restartedMs(node.get(OperationLedger.class)),
                         node.get(KeyValueCache.class),
                         node.get(Duty.class)::isOnDuty,
                         () -> rebalanceMasters(node),
                         Thread::startVirtualThread),
                 node.get(Monitoring.class),
                 node.get(InstantSource.class));
+    }
+
+    private static long restartedMs(OperationLedger operations) {
+        return operations.latest(OperationType.ROLLING_RESTART, "")
+                .filter(restart -> restart.state() == Operation.State.DONE)
+                .map(Operation::updatedMs)
+                .orElse(Long.MIN_VALUE);
     }
 
     private static void rebalanceMasters(NodeServices node) {

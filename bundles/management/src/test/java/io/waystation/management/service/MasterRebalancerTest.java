@@ -1,5 +1,6 @@
 package io.waystation.management.service;
 
+import io.waystation.management.core.connect.Replica;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.waystation.management.cluster.MasterBalanceTest;
@@ -28,13 +29,14 @@ final class MasterRebalancerTest {
     private KeyValueCache settings;
     private MasterRebalancer masters;
     private int count;
+private long restartedMs = Long.MIN_VALUE;
     private boolean isOnDuty = true;
 
     @BeforeEach
     void open(@TempDir Path directory) {
         metadata = NodeMetadata.standalone(directory);
         settings = metadata.store();
-        masters = new MasterRebalancer(settings, () -> isOnDuty, () -> count++, Runnable::run);
+        masters = new MasterRebalancer("n1", () -> restartedMs, settings, () -> isOnDuty, () -> count++, Runnable::run);
     }
 
     @AfterEach
@@ -61,6 +63,33 @@ final class MasterRebalancerTest {
         assertEquals(1, rebalancesAt(300, CROWDED));
         assertEquals(1, rebalancesAt(599, CROWDED));
         assertEquals(2, rebalancesAt(600, CROWDED));
+    }
+
+    @Test
+    void rebalancesSoonAfterARollingRestartOnceAllReplicasAreInSync() {
+        restartedMs = 0;
+        assertEquals(0, rebalancesAt(0, CROWDED));
+        assertEquals(0, rebalancesAt(10, CROWDED));
+        assertEquals(0, rebalancesAt(20, crowdedWithThirdNodeIn("east")));
+        assertEquals(1, rebalancesAt(30, crowdedWithThirdNodeIn("east")));
+        assertEquals(1, rebalancesAt(310, crowdedWithThirdNodeIn("east")));
+    }
+
+    @Test
+    void theCrowdedNodeRebalancesSoonAfterAChangeOfZone() {
+        isOnDuty = false;
+        assertEquals(0, rebalancesAt(0, crowdedWithThirdNodeIn("east")));
+        assertEquals(0, rebalancesAt(10, crowdedWithThirdNodeIn("")));
+        assertEquals(0, rebalancesAt(20, crowdedWithThirdNodeIn("east")));
+        assertEquals(1, rebalancesAt(30, crowdedWithThirdNodeIn("west")));
+    }
+
+    private static List<BrokerGroup> crowdedWithThirdNodeIn(String zone) {
+        Replica third = new Replica("n3", zone, "n3:10911", Replica.State.SLAVE, true, true, false, false, 0, 0, 0);
+        return groups("n1", "n1", "n2", "n3").stream()
+                .map(group -> new BrokerGroup(group.name(), group.strategy(), group.term(), group.master(), group.members(), group.inSync(), group.minInSync(), group.knowledge(),
+                        List.of(group.replicas().get(0), group.replicas().get(1), third)))
+                .toList();
     }
 
     @Test

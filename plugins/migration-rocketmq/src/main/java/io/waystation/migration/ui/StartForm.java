@@ -1,5 +1,6 @@
 package io.waystation.migration.ui;
 
+import io.waystation.webapp.ui.WholeNumberField;
 import static io.waystation.migration.ui.MigrationForms.field;
 
 import com.vaadin.flow.component.checkbox.Checkbox;
@@ -32,7 +33,7 @@ final class StartForm {
     private final ConsoleView view;
     private final Migrations migrations;
     private final TextField from = field(new TextField(), "from");
-    private final IntegerField refresh = field(new IntegerField(), "routeRefreshSeconds");
+    private final IntegerField refresh = field(new WholeNumberField(), "routeRefreshSeconds");
     private final TextField accessKey = field(new TextField(), "accessKey");
     private final PasswordField secretKey = field(new PasswordField(), "secretKey");
     private final Checkbox tls = field(new Checkbox(), "tls");

@@ -136,7 +136,7 @@ record NodeDialogs(ConsoleView view) {
             if (e.reason() != Reason.FAILED) {
                 throw e;
             }
-            return Stream.of(view.getTranslation("restart.unknown", e.getMessage()));
+            return Stream.of(view.getTranslation("restart.unknown", ErrorMessages.text(view, e)));
         }
     }
 

@@ -124,11 +124,10 @@ public final class NodesView extends LiveView<NodesView.Data> {
         new RowActions<Node>(this)
                 .add(Nodes.DRAIN_NODE, "drain", node -> !node.drained(), dialogs::drain)
                 .add(Nodes.UNDRAIN_NODE, "undrain", Node::drained, dialogs::undrain)
-                .add(Nodes.RESTART_NODE, "restart", dialogs::restart)
+                .add(Nodes.RESTART_NODE, "restart", this::isReachable, dialogs::restart)
                 .addToMenu(
                         NodeLifecycle.CHANGE_NODE,
-                        "change-node",
-                        isRegistered,
+                        "change-node", isRegistered.and(this::isReachable),
                         node -> withEntry(node, new TopologyForms(this)::changeNode))
                 .addToMenu(
                         NodeLifecycle.CHANGE_NODE,
@@ -155,6 +154,12 @@ public final class NodesView extends LiveView<NodesView.Data> {
 
     private void withEntry(Node node, Consumer<TopologyReport.NodeEntry> work) {
         topology.node(node.id()).ifPresent(work);
+    }
+
+    /** A node whose replicas are silent may still be connected, and then need a restart. */
+    private boolean isReachable(Node node) {
+        return node.state() == Node.State.UP
+                || topology.node(node.id()).filter(TopologyReport.NodeEntry::reachable).isPresent();
     }
 
     private boolean holdsSettings(Node node) {

@@ -22,13 +22,13 @@ import java.util.function.UnaryOperator;
 
 /** The dialogs that change a broker group's master, and add or remove its replicas. */
 record ReplicaDialogs(ConsoleView view) {
+    /** Returns the nodes that can take a group over now. */
+    static List<String> successors(BrokerGroup group) {
+        return group.members().stream().filter(node -> HandOver.of(group, node).isPossible()).toList();
+    }
+
     void chooseMaster(BrokerGroup group) {
-        List<String> others =
-                group.members().stream().filter(each -> !each.equals(group.master())).toList();
-        chooseNode(
-                group.name(),
-                "hand-over",
-                others,
+        chooseNode(group.name(), "hand-over", successors(group),
                 node ->
                         preview(
                                 view.operator()
@@ -122,7 +122,7 @@ record ReplicaDialogs(ConsoleView view) {
     void chooseNewReplica(BrokerGroup group) {
         List<String> others =
                 view.operator().feature(Nodes.class).list().stream()
-                        .map(Node::id)
+                        .filter(node -> node.state() == Node.State.UP).map(Node::id)
                         .filter(node -> !group.members().contains(node))
                         .toList();
         if (others.isEmpty()) {

@@ -1,5 +1,6 @@
 package io.waystation.webapp.ui.messaging;
 
+import io.waystation.webapp.ui.WholeNumberField;
 import com.vaadin.flow.component.Component;
 import com.vaadin.flow.component.checkbox.Checkbox;
 import com.vaadin.flow.component.textfield.IntegerField;
@@ -15,7 +16,7 @@ final class DeliveryFields {
     private final Checkbox ordered;
 
     DeliveryFields(Component view, DeliverySettings initial) {
-        retries = new IntegerField(view.getTranslation("groups.retries"));
+        retries = new WholeNumberField(view.getTranslation("groups.retries"));
         retries.setId("group-retries");
         retries.setHelperText(view.getTranslation("groups.retriesHelp"));
         retries.setValue(initial.retriesMax());

@@ -61,7 +61,7 @@ public final class GroupView extends DetailView<GroupView.Data> {
     private final Span rate = figures.figure("rate", "groups.perSecond");
     private final Span memberCount = figures.figure("member-count", "groups.members");
     private final Span retrying = figures.figure("retrying", "groups.retrying");
-    private final Span skipped = figures.figure("skipped", "groups.skipped");
+    private final Span skipped = figures.figure("skipped", "groups.filtered");
     private final Span deadLetters = figures.figure("dead-letter-count", "groups.deadLetters");
     private final Charts charts = new Charts(Measure.BACKLOG, Measure.GROUP_OUT);
     private final Rows<QueueLag> queues =

@@ -1,5 +1,7 @@
 package io.waystation.webapp.ui.messaging;
 
+import io.waystation.management.messaging.Topics;
+import io.waystation.webapp.ui.WholeNumberField;
 import com.vaadin.flow.component.formlayout.FormLayout;
 import com.vaadin.flow.component.textfield.IntegerField;
 import com.vaadin.flow.component.textfield.TextArea;
@@ -23,7 +25,7 @@ final class MessageForm {
     private final TextField topic = new TextField();
     private final TextField tag = new TextField();
     private final TextField keys = new TextField();
-    private final IntegerField priority = new IntegerField();
+    private final IntegerField priority = new WholeNumberField();
     private final TextArea properties = new TextArea();
     private final TextArea body = new TextArea();
     private final String original;
@@ -84,8 +86,8 @@ final class MessageForm {
         FormLayout names = new FormLayout(topic, keys, tag, priority);
         names.setResponsiveSteps(
                 new FormLayout.ResponsiveStep("0", 1), new FormLayout.ResponsiveStep("30rem", 4));
-        new Form(view, title)
-                .wide()
+        Form form = new Form(view, title);
+form.wide()
                 .with(names, properties, body)
                 .require(topic)
                 .check(
@@ -107,9 +109,18 @@ final class MessageForm {
                         "messages.propertiesHelp")
                 .open(
                         "button.send",
-                        () ->
-                                view.showInfo(
-                                        view.getTranslation("messages.sent", send.apply(draft()))));
+                        () -> submit(form, send));
+    }
+
+    /** Asks before a send to a topic that does not exist, whose name is probably mistyped. */
+    private void submit(Form form, Function<MessageDraft, String> send) {
+        MessageDraft draft = draft();
+        Runnable work = () -> view.showInfo(view.getTranslation("messages.sent", send.apply(draft)));
+        if (view.operator().feature(Topics.class).find(draft.topic()).isPresent()) {
+            work.run();
+        } else {
+            form.ask("send", view.getTranslation("messages.newTopic", draft.topic()), view.getTranslation("messages.newTopicHelp"), work);
+        }
     }
 
     static String lines(Map<String, String> properties) {

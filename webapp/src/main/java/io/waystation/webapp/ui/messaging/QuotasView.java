@@ -1,5 +1,6 @@
 package io.waystation.webapp.ui.messaging;
 
+import io.waystation.webapp.ui.WholeNumberField;
 import com.vaadin.flow.component.button.ButtonVariant;
 import com.vaadin.flow.component.html.Paragraph;
 import com.vaadin.flow.component.html.Span;
@@ -137,7 +138,7 @@ public final class QuotasView extends LiveView<List<QuotaStatus>> {
     }
 
     private IntegerField number(String id, String labelKey, int value) {
-        IntegerField field = new IntegerField(getTranslation(labelKey));
+        IntegerField field = new WholeNumberField(getTranslation(labelKey));
         field.setId(id);
         field.setValue(value);
         return field;

@@ -1,5 +1,6 @@
 package io.waystation.webapp.ui.messaging;
 
+import io.waystation.webapp.ui.WholeNumberField;
 import com.vaadin.flow.component.checkbox.Checkbox;
 import com.vaadin.flow.component.textfield.IntegerField;
 import com.vaadin.flow.component.textfield.TextField;
@@ -40,7 +41,7 @@ final class TopicForm {
         this.view = view;
         name = new TextField(view.getTranslation("topics.name"));
         name.setId("topic-name");
-        queues = new IntegerField(view.getTranslation("topics.queues"));
+        queues = new WholeNumberField(view.getTranslation("topics.queues"));
         queues.setId("topic-queues");
         readable = new Checkbox(view.getTranslation("topics.readable"), true);
         readable.setId("topic-readable");
@@ -50,7 +51,7 @@ final class TopicForm {
         localFirst = new Checkbox(view.getTranslation("topics.localFirst"));
         priority = new Checkbox(view.getTranslation("topics.priority"));
         priority.setId("topic-priority");
-        duplicateWindow = new IntegerField(view.getTranslation("topics.duplicateWindow"));
+        duplicateWindow = new WholeNumberField(view.getTranslation("topics.duplicateWindow"));
         duplicateWindow.setId("topic-duplicate-window");
         duplicateWindow.setValue(0);
     }

@@ -1,5 +1,6 @@
 package io.waystation.webapp.ui.messaging;
 
+import io.waystation.webapp.ui.ErrorMessages;
 import io.waystation.management.messaging.TopicHost;
 import io.waystation.management.messaging.TopicMove;
 import io.waystation.management.messaging.Topics;
@@ -50,7 +51,7 @@ record TopicGroupsForm(ConsoleView view, String topic) {
                         view.getTranslation(
                                 "topics.move." + (move.isPossible() ? move.kind() : "WAIT"),
                                 move.group(),
-                                move.obstacle()))
+                                ErrorMessages.translate(move.obstacle())))
                 .collect(Collectors.joining(" "));
     }
 }

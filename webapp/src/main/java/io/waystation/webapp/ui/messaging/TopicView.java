@@ -250,7 +250,7 @@ public final class TopicView extends DetailView<TopicView.Data> {
                 new ArrayList<>(data.summary.limits().stream().map(limits::of).toList());
         int windowSeconds = data.settings.duplicateWindowSeconds();
         if (windowSeconds > 0) {
-            rows.add(limits.own("topics.duplicateWindow", Formats.number(windowSeconds)));
+            rows.add(limits.own("topics.window", Formats.duration(windowSeconds * 1_000L)));
         }
         if (data.settings.priority()) {
             int highest = Math.max(1, data.settings.writeQueues()) - 1;

@@ -1,5 +1,6 @@
 package io.waystation.webapp.ui.monitoring;
 
+import io.waystation.webapp.ui.Formats;
 import com.vaadin.flow.component.Component;
 import com.vaadin.flow.component.html.Anchor;
 
@@ -106,7 +107,7 @@ record AlarmRemedies(ConsoleView view) {
                 view.getTranslation("retention.release", group),
                 view.getTranslation(
                         "retention.release.effect",
-                        preview.releaseBytes() >> 20,
+                        Formats.bytes(preview.releaseBytes()),
                         preview.releaseUnread(),
                         preview.releaseBacklogs()),
                 () ->

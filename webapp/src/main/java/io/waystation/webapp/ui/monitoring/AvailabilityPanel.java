@@ -1,5 +1,6 @@
 package io.waystation.webapp.ui.monitoring;
 
+import io.waystation.webapp.ui.ErrorMessages;
 import com.vaadin.flow.component.grid.Grid;
 import com.vaadin.flow.component.grid.GridVariant;
 import com.vaadin.flow.component.html.Div;
@@ -61,7 +62,7 @@ final class AvailabilityPanel extends Div {
 
     private String describe(ProbeResult result, String address, String detail) {
         return getTranslation("probe.result." + result, address)
-                + (detail.isEmpty() ? "" : " (" + detail + ")");
+                + ErrorMessages.aside(detail);
     }
 
     private Span badge(Observation group) {

@@ -1,5 +1,6 @@
 package io.waystation.webapp.ui.security;
 
+import io.waystation.webapp.ui.WholeNumberField;
 import com.vaadin.flow.component.html.Div;
 import com.vaadin.flow.component.html.H3;
 import com.vaadin.flow.component.html.Paragraph;
@@ -85,7 +86,7 @@ final class KeyRotationPanel extends Div {
     void rotate(String accessKey, Consumer<String> onKey) {
         boolean isRedo = rows.find(accessKey).isPresent();
         long hoursMax = ClientUsers.VALIDITY_MAX.toHours();
-        IntegerField hours = new IntegerField(getTranslation("rotation.hours"));
+        IntegerField hours = new WholeNumberField(getTranslation("rotation.hours"));
         hours.setId("valid-hours");
         hours.setHelperText(getTranslation("rotation.hoursHelp"));
         hours.setManualValidation(true);

@@ -1,5 +1,6 @@
 package io.waystation.webapp.ui.security;
 
+import io.waystation.webapp.ui.WholeNumberField;
 import com.vaadin.flow.component.Component;
 import com.vaadin.flow.component.HasHelper;
 import com.vaadin.flow.component.HasLabel;
@@ -26,7 +27,7 @@ final class LdapFields extends Div {
 
     private final Checkbox enabled = field(new Checkbox(), "enabled");
     private final Select<Kind> kind = field(new Select<>(), "kind");
-    private final IntegerField timeout = field(new IntegerField(), "timeout");
+    private final IntegerField timeout = field(new WholeNumberField(), "timeout");
     private final TextArea servers = withHelp(new TextArea(), "servers");
     private final TextArea ca = withHelp(new TextArea(), "ca");
     private final TextField bindDn = withHelp(new TextField(), "bind-dn");

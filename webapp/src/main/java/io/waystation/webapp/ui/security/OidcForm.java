@@ -1,5 +1,6 @@
 package io.waystation.webapp.ui.security;
 
+import io.waystation.webapp.ui.WholeNumberField;
 import com.vaadin.flow.component.Component;
 import com.vaadin.flow.component.checkbox.Checkbox;
 import com.vaadin.flow.component.textfield.Autocomplete;
@@ -63,7 +64,7 @@ final class OidcForm {
         rolesClaim = field(new TextField(), "roles-claim", saved.rolesClaim());
         roles = new RoleMappingFields("oidc", saved.roles());
         audience = field(new TextField(), "audience", saved.audience());
-        tokenAge = field(new IntegerField(), "token-age", saved.tokenAgeMinutesMax());
+        tokenAge = field(new WholeNumberField(), "token-age", saved.tokenAgeMinutesMax());
         authorities = field(new TextArea(), "ca", saved.caCertificates());
         authorities.setMaxRows(CA_ROWS_MAX);
         accessToken = field(new PasswordField(), "access-token", "");

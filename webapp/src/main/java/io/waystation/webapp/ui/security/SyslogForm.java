@@ -1,5 +1,6 @@
 package io.waystation.webapp.ui.security;
 
+import io.waystation.webapp.ui.WholeNumberField;
 import com.vaadin.flow.component.checkbox.Checkbox;
 import com.vaadin.flow.component.formlayout.FormLayout;
 import com.vaadin.flow.component.html.Div;
@@ -27,7 +28,7 @@ final class SyslogForm {
     private final ConsoleView view;
     private final Checkbox enabled = new Checkbox();
     private final TextField host = new TextField();
-    private final IntegerField port = new IntegerField();
+    private final IntegerField port = new WholeNumberField();
     private final Select<SyslogFraming> framing = new Select<>();
     private final TextField serverName = new TextField();
     private final TextArea authorities = pemField();

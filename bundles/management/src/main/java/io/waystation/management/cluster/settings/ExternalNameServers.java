@@ -1,5 +1,6 @@
 package io.waystation.management.cluster.settings;
 
+import java.util.TreeMap;
 import io.waystation.management.core.feature.LocalNode;
 import io.waystation.management.core.rpc.NodeCalls;
 import io.waystation.management.core.state.LocalSettings;
@@ -27,18 +28,24 @@ public final class ExternalNameServers {
      * empty if this node has no external address.
      */
     public String find() {
-        if (own.inEffect().getOrDefault(ADDRESS, "").isEmpty()) {
-            return "";
+        return join(byNode());
+    }
+
+    /** Returns the addresses of {@link #find} by node. */
+    public Map<String, String> byNode() {
+        Map<String, String> found = new TreeMap<>();
+        if (!own.inEffect().getOrDefault(ADDRESS, "").isEmpty()) {
+            calls.callAll(self.addresses().keySet(), SettingsAgent.READ, "")
+                    .responses()
+                    .forEach((node, snapshot) -> found.put(node, addressIn(snapshot.effective())));
         }
-        return calls
-                .callAll(self.addresses().keySet(), SettingsAgent.READ, "")
-                .responses()
-                .values()
-                .stream()
-                .map(snapshot -> addressIn(snapshot.effective()))
-                .filter(address -> !address.isEmpty())
-                .distinct()
-                .collect(Collectors.joining(";"));
+        found.values().removeIf(String::isEmpty);
+        return found;
+    }
+
+    /** Joins the distinct addresses of {@link #byNode} by {@code ;}. */
+    public static String join(Map<String, String> addresses) {
+        return addresses.values().stream().distinct().collect(Collectors.joining(";"));
     }
 
     private static String addressIn(Map<String, String> settings) {

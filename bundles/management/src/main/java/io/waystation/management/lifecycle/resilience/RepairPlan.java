@@ -1,5 +1,6 @@
 package io.waystation.management.lifecycle.resilience;
 
+import io.waystation.spi.text.Text;
 import java.util.List;
 
 /**
@@ -15,7 +16,7 @@ import java.util.List;
 public record RepairPlan(
         List<Step> steps,
         boolean twoZones,
-        String obstacle,
+        Text obstacle,
         ResilienceReport outcome,
         String operation) {
 

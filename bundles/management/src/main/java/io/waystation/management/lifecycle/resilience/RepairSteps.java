@@ -1,5 +1,6 @@
 package io.waystation.management.lifecycle.resilience;
 
+import io.waystation.spi.text.Text;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.cluster.Nodes;
@@ -89,19 +90,19 @@ record RepairSteps(LayoutReader reader, ClusterConfiguration configuration, Node
                 "");
     }
 
-    private String obstacle(Repair repair, String belowMinZones) {
+    private Text obstacle(Repair repair, String belowMinZones) {
         List<String> unreachable = repair.current().ids(node -> !node.isReachable());
         if (!unreachable.isEmpty()) {
-            return Finding.Kind.NODE_UNREACHABLE.of("", unreachable).message();
+            return Finding.Kind.NODE_UNREACHABLE.of("", unreachable).text();
         }
         if (repair.current().nodes().size() == 1) {
-            return Finding.Kind.STANDALONE.of("", List.of()).message();
+            return Finding.Kind.STANDALONE.of("", List.of()).text();
         }
         if (repair.needsZoneChoice() && belowMinZones.isEmpty()) {
-            return "The replicas are in two zones. Choose what the surviving zone does with"
+            return Text.of("REPAIR_ZONE_CHOICE", "The replicas are in two zones. Choose what the surviving zone does with"
                     + " belowMinZones (--below-min-zones): 'degrade' keeps writing, 'refuse'"
-                    + " waits for the other zone.";
-        }
-        return "";
+                    + " waits for the other zone.");
+}
+return Text.EMPTY;
     }
 }

@@ -1,5 +1,6 @@
 package io.waystation.management.lifecycle.setup;
 
+import io.waystation.management.Rejection;
 import io.waystation.management.ManagementException;
 import io.waystation.spi.settings.ValueType;
 import io.waystation.spi.text.Text;
@@ -38,12 +39,7 @@ final class ChoiceRules {
         if (!accepts(new ValueType.Name(), desired.zone())) {
             problems.put(
                     SetupCheck.ZONE,
-                    Text.of(
-                                    "ZONE_NAME",
-                                    "A zone name must have 1 to 63 letters, digits or the"
-                                        + " characters . _ - and start with a letter or digit, for"
-                                        + " example room-1")
-                            .at("zone"));
+                    Rejection.ZONE_NAME.text());
         }
         checkAddress(desired.address(), problems);
         if (desired.joins()) {

@@ -73,7 +73,7 @@ record GroupDeletion(
             }
         } catch (WaystationException | ManagementException e) {
             if (force && !group.equals(state.topology().jmsHome())) {
-                steps.add(Kind.UNCHECKED.with(name, String.valueOf(e.getMessage())));
+                steps.add(Kind.UNCHECKED.with(name, ClientErrors.text(e)));
             } else {
                 obstacles.add(
                         Text.of(
@@ -165,7 +165,7 @@ record GroupDeletion(
             List<String> backlog =
                     plan().checked().steps().stream()
                             .filter(step -> step.kind() == Kind.AWAIT_CONSUMERS)
-                            .map(step -> step.arguments().getFirst())
+                            .map(step -> step.arguments().getFirst().toString())
                             .toList();
             if (!backlog.isEmpty()) {
                 return Optional.of(
@@ -226,23 +226,24 @@ record GroupDeletion(
         if (!plan.obstacles().isEmpty()) {
             access.submit(new TopologyChange.SetDraining(group, false));
         }
-        List<String> backlog = texts(plan.checked(), Kind.AWAIT_CONSUMERS);
+        List<Text> backlog = steps(plan.checked(), Kind.AWAIT_CONSUMERS).stream().map(Step::arguments)
+ .map(each -> Text.of("TOPIC_UNCONSUMED", "Topic {0} must be consumed first: {1}.", each.getFirst(), each.getLast())).toList();
         if (!backlog.isEmpty()) {
             throw Reason.CONFLICT.because(
                     "BROKER_GROUP_NOT_EMPTY",
                     "Broker group {0} is draining and accepts no new messages. {1} It is then"
                             + " deleted automatically; resume it to keep it",
                     name,
-                    String.join(" ", backlog));
+                    Text.join(" ", backlog));
         }
         return plan;
     }
 
     private static boolean isChecked(TopologyPlan plan) {
-        return texts(plan, Kind.UNCHECKED).isEmpty();
+        return steps(plan, Kind.UNCHECKED).isEmpty();
     }
 
-    private static List<String> texts(TopologyPlan plan, Kind kind) {
-        return plan.steps().stream().filter(step -> step.kind() == kind).map(Step::text).toList();
+    private static List<Step> steps(TopologyPlan plan, Kind kind) {
+        return plan.steps().stream().filter(step -> step.kind() == kind).toList();
     }
 }

@@ -1,5 +1,13 @@
 package io.waystation.management.lifecycle.topology;
 
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.ArrayList;
+import io.waystation.internal.call.None;
+import io.waystation.internal.call.TopicCalls;
+import io.waystation.management.core.connect.Topic;
+import io.waystation.management.lifecycle.topology.TopologyPlan.Step;
+import io.waystation.management.lifecycle.topology.TopologyPlan.Kind;
 import io.waystation.controller.TopologyChange;
 import io.waystation.internal.topology.GroupDefinition;
 import io.waystation.management.Action;
@@ -59,6 +67,11 @@ public final class GroupLifecycle {
                 CREATE_BROKER_GROUP, () -> InstalledStrategy.list(access, access.state()));
     }
 
+    /** Proposes a name for a new broker group. */
+    public String freeName() {
+        return context.preview(CREATE_BROKER_GROUP, () -> GroupPlacement.freeName(access.state(), Set.of()));
+    }
+
     @Endpoint(
             route = "GET /broker-groups/{name}/create",
             action = "CREATE_BROKER_GROUP",
@@ -70,7 +83,21 @@ public final class GroupLifecycle {
             @Default("0") int port) {
         return context.preview(
                 CREATE_BROKER_GROUP,
-                () -> placement().create(name, members, strategy, port).plan());
+                () -> withAdoptedTopics(placement().create(name, members, strategy, port).plan(), name));
+    }
+
+    /** Adds the topics that the brokers copy to a new group on their own. */
+    private TopologyPlan withAdoptedTopics(TopologyPlan plan, String name) {
+        Set<String> adopted = new TreeSet<>();
+        cluster.callAll(TopicCalls.AUTOMATIC, None.NONE).responses().values().forEach(each -> adopted.addAll(each.names()));
+        adopted.removeIf(topic -> !Topic.isUserTopic(topic));
+        if (adopted.isEmpty()) {
+            return plan;
+        }
+        List<Step> steps = new ArrayList<>(plan.steps());
+        steps.add(Kind.ADOPT_TOPICS.with(String.join(", ", adopted), name));
+        steps.add(Kind.MOVE_KEYS.with());
+        return new TopologyPlan(steps, plan.obstacles());
     }
 
     @Endpoint(

@@ -1,5 +1,7 @@
 package io.waystation.management.lifecycle.topology;
 
+import java.util.Set;
+import java.util.stream.IntStream;
 import io.waystation.controller.ControllerErrors;
 import io.waystation.controller.ControllerState;
 import io.waystation.controller.PortAllocator;
@@ -33,6 +35,17 @@ import java.util.stream.Stream;
 record GroupPlacement(TopologyAccess access, ControllerState state) {
     private static final int DEFAULT_REPLICAS = 3;
     private static final int PORT_ATTEMPTS_MAX = 20;
+
+    /** Proposes a name that no group has or has had, and that is not among {@code planned}. */
+    static String freeName(ControllerState state, Set<String> planned) {
+        return IntStream.iterate(state.topology().groups().size() + 1, number -> number + 1)
+                .mapToObj(number -> new GroupName("g" + number))
+                .filter(name -> state.group(name) == null && !state.topology().deletedGroups().contains(name))
+                .map(GroupName::value)
+                .filter(name -> !planned.contains(name))
+                .findFirst()
+                .orElseThrow();
+    }
 
     PlannedChange create(String name, List<String> nodes, String strategyName, int port) {
         return create(name, nodes, strategyName, port, Map.of());

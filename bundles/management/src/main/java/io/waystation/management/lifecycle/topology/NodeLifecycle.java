@@ -1,5 +1,6 @@
 package io.waystation.management.lifecycle.topology;
 
+import io.waystation.spi.settings.ValueType;
 import io.waystation.controller.ControllerState;
 import io.waystation.controller.GroupRecord;
 import io.waystation.controller.TopologyChange;
@@ -206,6 +207,11 @@ public final class NodeLifecycle {
         List<Text> obstacles = new ArrayList<>(access.unreachable(List.of(node.id())));
         if (!profile.zone().equals(node.zone())) {
             steps.add(Kind.SET.with("node.zone", profile.zone()));
+            try {
+                Object _ = new ValueType.Name().parse(profile.zone());
+            } catch (IllegalArgumentException e) {
+                return new TopologyPlan(List.of(), List.of(Rejection.ZONE_NAME.text()));
+            }
         }
         if (!Set.copyOf(roles).equals(Set.copyOf(node.roles()))) {
             steps.add(Kind.SET.with("node.roles", String.join(",", roles)));

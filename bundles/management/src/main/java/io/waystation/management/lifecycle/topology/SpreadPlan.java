@@ -84,24 +84,13 @@ final class SpreadPlan {
                                     Comparator.comparingInt(
                                             node -> Collections.frequency(masters, node)))
                             .toList();
-            String name = unusedName();
+            String name = GroupPlacement.freeName(state, created.keySet());
             created.put(name, members);
             targets.add(name);
             masters.add(members.getFirst());
         }
     }
 
-    private String unusedName() {
-        return IntStream.iterate(existing.size() + 1, number -> number + 1)
-                .mapToObj(number -> new GroupName("g" + number))
-                .filter(name ->
-                        state.group(name) == null
-                                && !state.topology().deletedGroups().contains(name))
-                .map(GroupName::value)
-                .filter(name -> !created.containsKey(name))
-                .findFirst()
-                .orElseThrow();
-    }
 
     TopicPlacement placement() {
         return placement;

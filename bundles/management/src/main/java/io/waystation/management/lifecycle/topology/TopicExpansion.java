@@ -53,6 +53,9 @@ final class TopicExpansion {
                 steps.add(Kind.SKIP_TOPIC.with(topic));
             }
         }
+        if (!targets.isEmpty()) {
+            steps.add(Kind.MOVE_KEYS.with());
+        }
     }
 
     TopologyPlan plan() {

@@ -22,6 +22,7 @@ public record TopologyPlan(List<Step> steps, List<Text> obstacles) {
         LISTEN("Node %s in zone %s listens on port %s."),
         REOPEN("The replicas of %s reopen one after another, and their clients reconnect."),
         ADD_TOPIC("Add topic %s to %s."),
+        ADOPT_TOPICS("The automatically created topics %s spread to %s, unless it is weaker than another group."),
         SKIP_TOPIC(
                 "Skip topic %s: it is ordered or linked to JMS, or its permissions differ between"
                         + " groups."),
@@ -67,7 +68,7 @@ public record TopologyPlan(List<Step> steps, List<Text> obstacles) {
         public Step with(Object... arguments) {
             return new Step(
                     this,
-                    Stream.of(arguments).map(String::valueOf).toList(),
+                    Stream.of(arguments).map(Text::valueOf).toList(),
                     format.formatted(arguments));
         }
     }
@@ -77,7 +78,7 @@ public record TopologyPlan(List<Step> steps, List<Text> obstacles) {
      *
      * @param text the English sentence for the kind and its arguments
      */
-    public record Step(Kind kind, List<String> arguments, String text) {}
+    public record Step(Kind kind, List<Text> arguments, String text) {}
 
     public TopologyPlan {
         steps = List.copyOf(steps);

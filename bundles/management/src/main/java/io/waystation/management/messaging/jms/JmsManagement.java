@@ -187,6 +187,25 @@ public final class JmsManagement {
         return destination(kind, name);
     }
 
+    /** Creates a destination. Unlike {@link #put}, it fails with CONFLICT if the name is in use. */
+    public JmsDestination create(DestinationKind kind, String name) {
+        if (context.on(Resource.destination(name)).read(SEE_JMS, () -> exists(kind, name))) {
+            throw Rejection.ALREADY_EXISTS.exception(name);
+        }
+        return put(kind, name, Map.of());
+    }
+
+    private boolean exists(DestinationKind kind, String name) {
+        try {
+            return !broker.list(JmsCommand.LIST_DESTINATIONS, request(kind, name)).isEmpty();
+        } catch (ManagementException e) {
+            if (e.reason() != Reason.NOT_FOUND) {
+                throw e;
+            }
+            return false;
+        }
+    }
+
     /** Returns whether the setting {@code JMS_LINK_ROLE} lets this user create links. */
     public boolean mayLink() {
         return links.mayLink().getAsBoolean();
@@ -319,8 +338,17 @@ public final class JmsManagement {
                                         JmsCommand.MOVE,
                                         withArguments(
                                                 request(DestinationKind.QUEUE, queue),
-                                                Map.of("target", validName(target))),
+                                                Map.of("target", existingTarget(target))),
                                         selector));
+    }
+
+    private String existingTarget(String queue) {
+        try {
+            broker.call(JmsCommand.LIST_DESTINATIONS, request(DestinationKind.QUEUE, queue));
+            return queue;
+        } catch (ManagementException e) {
+            throw e.reason() == Reason.FAILED ? e : e.at("target");
+        }
     }
 
     /**

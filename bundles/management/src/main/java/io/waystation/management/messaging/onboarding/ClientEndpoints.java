@@ -1,5 +1,9 @@
 package io.waystation.management.messaging.onboarding;
 
+import java.util.Map;
+import java.util.Set;
+import java.util.LinkedHashSet;
+import java.util.function.Predicate;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.cluster.plugin.NodePort;
 
@@ -16,16 +20,17 @@ final class ClientEndpoints {
      * Returns the addresses in the client's syntax.
      *
      * @param nameServers {@code host:port} addresses joined by {@code ;}
+     * @param nodes an address of each node, by id, in the same network as {@code nameServers}
      */
     static String of(
-            Application.Client client, String nameServers, Supplier<List<NodePort>> ports) {
+            Application.Client client, String nameServers, Map<String, String> nodes, Supplier<List<NodePort>> ports) {
         return switch (client) {
             case ROCKETMQ -> nameServers;
             case JMS, SOFAMQ -> nameServers.replace(';', ',');
-            case GRPC -> grpc(served("grpc", nameServers, ports.get()));
+            case GRPC -> grpc(served("grpc", nameServers, nodes, ports.get()));
             case OPENWIRE, AMQP, STOMP -> {
                 String protocol = client.name().toLowerCase(Locale.ROOT);
-                List<String> endpoints = served(protocol, nameServers, ports.get());
+                List<String> endpoints = served(protocol, nameServers, nodes, ports.get());
                 if (endpoints.isEmpty()) {
                     throw Reason.CONFLICT.because(
                             "APPLICATION_NO_PLUGIN",
@@ -58,20 +63,21 @@ final class ClientEndpoints {
 
     /**
      * The name servers serve each protocol. A port's own address is no help, because it may be a
-     * wildcard.
+     * wildcard. A host that is no node's, such as a load balancer, gets the ports of all nodes.
      */
-    private static List<String> served(String protocol, String nameServers, List<NodePort> ports) {
-        List<String> suffixes =
-                ports.stream()
-                        .filter(port ->
-                                port.protocol().equals(protocol)
-                                        && port.state() == NodePort.State.LISTENING)
-                        .map(port -> port.address().substring(port.address().lastIndexOf(':')))
-                        .toList();
-        return Stream.of(nameServers.split(";", -1))
-                .map(server -> server.substring(0, server.lastIndexOf(':')))
-                .flatMap(host -> suffixes.stream().map(host::concat))
-                .distinct()
-                .toList();
+    private static List<String> served(String protocol, String nameServers, Map<String, String> nodes, List<NodePort> ports) {
+        Set<String> endpoints = new LinkedHashSet<>();
+        for (String server : nameServers.split(";", -1)) {
+            String host = server.substring(0, server.lastIndexOf(':'));
+            Predicate<String> isHere = address -> address.startsWith(host + ":");
+            boolean isNode = nodes.values().stream().anyMatch(isHere);
+            ports.stream()
+                    .filter(port -> port.protocol().equals(protocol))
+                    .filter(port -> port.state() == NodePort.State.LISTENING)
+                    .filter(port -> !isNode || isHere.test(nodes.getOrDefault(port.node(), "")))
+                    .map(port -> host + port.address().substring(port.address().lastIndexOf(':')))
+                    .forEach(endpoints::add);
+        }
+        return List.copyOf(endpoints);
     }
 }

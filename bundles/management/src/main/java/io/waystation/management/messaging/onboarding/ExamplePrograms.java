@@ -1,5 +1,6 @@
 package io.waystation.management.messaging.onboarding;
 
+import io.waystation.management.core.feature.LocalNode;
 import io.waystation.internal.tls.TlsPolicy;
 import io.waystation.internal.tls.TlsStatus;
 import io.waystation.management.ManagementException.Reason;
@@ -22,13 +23,15 @@ public final class ExamplePrograms {
     private final TlsActions tls;
     private final KeyValueCache store;
     private final ExternalNameServers externalNameServers;
+private final LocalNode self;
 
     public ExamplePrograms(
             Cluster cluster,
             Plugins plugins,
             TlsActions tls,
             KeyValueCache store,
-            ExternalNameServers externalNameServers) {
+            ExternalNameServers externalNameServers, LocalNode self) {
+this.self = self;
         this.externalNameServers = externalNameServers;
         this.cluster = cluster;
         this.plugins = plugins;
@@ -49,8 +52,8 @@ public final class ExamplePrograms {
                     "The cluster requires client certificates, which RocketMQ's gRPC client for"
                             + " Java cannot present");
         }
-        String endpoints = ClientEndpoints.of(client, cluster.nameServers(), plugins::ports);
-        String external = externalNameServers.find();
+        String endpoints = ClientEndpoints.of(client, cluster.nameServers(), self.addresses(), plugins::ports);
+        Map<String, String> external = externalNameServers.byNode();
         String note = "";
         if (!external.isEmpty()) {
             note =
@@ -58,7 +61,7 @@ public final class ExamplePrograms {
                             + " Inside the nodes' network, connect to "
                             + endpoints
                             + " instead.\n";
-            endpoints = ClientEndpoints.of(client, external, plugins::ports);
+            endpoints = ClientEndpoints.of(client, ExternalNameServers.join(external), external, plugins::ports);
         }
         String code =
                 new ProgramTemplate(client)

@@ -1,5 +1,6 @@
 package io.waystation.management.recovery.backup;
 
+import io.waystation.spi.text.Text;
 import io.waystation.internal.store.StoredBackup;
 
 import java.util.Map;
@@ -24,7 +25,7 @@ public record RestorePlan(
         long bytes,
         long position,
         long replacedBytes,
-        String obstacle) {
+        Text obstacle) {
 
     /**
      * Plans the restore of a backup.
@@ -50,15 +51,14 @@ public record RestorePlan(
                 obstacle(group, strategies, isStandalone));
     }
 
-    private static String obstacle(
+    private static Text obstacle(
             String group, Map<String, String> strategies, boolean isStandalone) {
         if (!isStandalone) {
-            return "a cluster is restored as a whole: use 'waystation cluster restore'";
+            return Text.of("RESTORE_NOT_STANDALONE", "a cluster is restored as a whole: use 'waystation cluster restore'");
         }
         if (!strategies.containsKey(group)) {
-            return "the backup is of group %s, and this node has %s"
-                    .formatted(group, String.join(", ", strategies.keySet()));
+            return Text.of("RESTORE_OTHER_GROUP", "the backup is of group {0}, and this node has {1}", group, String.join(", ", strategies.keySet()));
         }
-        return "";
+        return Text.EMPTY;
     }
 }

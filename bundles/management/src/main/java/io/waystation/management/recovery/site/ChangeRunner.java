@@ -124,7 +124,7 @@ record ChangeRunner(LocalSite local, SiteExchange exchange) {
         SiteLedger ledger = local.ledger();
         Text waitingFor =
                 ledger.state() == State.PAIRING
-                        ? Text.plain("site " + ledger.otherSite())
+                        ? SiteOverview.named(ledger.otherSite())
                         : Text.EMPTY;
         if (ledger.state() == State.PAIRED
                 && (!ledger.change().isDone() || ledger.has(Entry.UNCONFIRMED))) {

@@ -413,7 +413,7 @@ public final class SiteChanges {
                                             ChangeRunner.requireLink(site), separation.waivers()));
                     SiteReport unusedApplied = local.report(alone);
                     Sites.failOverAll(local.link().orElseThrow(), alone.site());
-                    return new Result(plan, Text.plain("site " + other), "");
+                    return new Result(plan, SiteOverview.named(other), "");
                 });
     }
 }

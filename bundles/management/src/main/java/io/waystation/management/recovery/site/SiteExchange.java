@@ -193,7 +193,7 @@ record SiteExchange(LocalSite local) {
                 .filter(other ->
                         other.change().equals(change) && other.stamps().equals(ledger.stamps()))
                 .isEmpty()) {
-            return Optional.of(Text.plain("site " + ledger.otherSite()));
+            return Optional.of(SiteOverview.named(ledger.otherSite()));
         }
         return change.isDone()
                 ? Optional.empty()

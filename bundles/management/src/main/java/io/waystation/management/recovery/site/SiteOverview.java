@@ -26,6 +26,11 @@ public record SiteOverview(
         Text waitingFor,
         boolean cancellable) {
 
+    /** Names a site as what a change is waiting for. */
+    static Text named(String site) {
+        return Text.of("OTHER_SITE", "site {0}", site);
+    }
+
     /** The part that a cluster or standalone node has in disaster recovery. */
     public enum State {
         UNPAIRED,

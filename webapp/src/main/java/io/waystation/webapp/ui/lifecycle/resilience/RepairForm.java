@@ -96,7 +96,7 @@ public final class RepairForm {
     }
 
     private void submit() {
-        String obstacle = showPlan().obstacle();
+        Text obstacle = showPlan().obstacle();
         if (!obstacle.isEmpty()) {
             throw new ManagementException(Reason.INVALID, obstacle);
         }

@@ -1,5 +1,6 @@
 package io.waystation.webapp.ui.lifecycle.resilience;
 
+import io.waystation.management.lifecycle.resilience.RepairPlan;
 import com.vaadin.flow.component.AttachEvent;
 import com.vaadin.flow.component.DetachEvent;
 import com.vaadin.flow.component.UI;
@@ -94,7 +95,7 @@ public final class ResiliencePanel extends HorizontalLayout {
         try {
             while (isActive.get()) {
                 ResilienceReport result = operator.feature(Resilience.class).check();
-                boolean mayRepair = operator.may(Resilience.REPAIR_CLUSTER);
+                boolean mayRepair = operator.may(Resilience.REPAIR_CLUSTER) && isRepairable(operator, result);
                 boolean maySpread = operator.may(ClusterSpread.SPREAD_CLUSTER);
                 Future<?> _ = ui.access(() -> show(result, mayRepair, maySpread));
                 LockSupport.parkNanos(POLL_INTERVAL.toNanos());
@@ -103,6 +104,24 @@ public final class ResiliencePanel extends HorizontalLayout {
             // The user's session has ended, so stop polling. Nothing else causes these exceptions,
             // because the resilience check reports cluster failures in its result instead of
             // throwing.
+        }
+    }
+
+    /** Returns whether a finding concerns the layout, and a repair can change that layout now. */
+    private static boolean isRepairable(Operator operator, ResilienceReport result) {
+        boolean concernsLayout =
+                result.findings().stream()
+                        .map(Finding::kind)
+                        .anyMatch(kind -> kind != Finding.Kind.SINGLE_ZONE && !kind.concernsAccess() && !kind.concernsClients() && !kind.concernsDisasters());
+        if (!concernsLayout) {
+            return false;
+        }
+        try {
+            // The choice matters only in two zones, where the dialog asks for it.
+            RepairPlan plan = operator.feature(Resilience.class).previewRepair("degrade");
+            return !plan.steps().isEmpty() && plan.obstacle().isEmpty();
+        } catch (ManagementException noLeader) {
+            return false;
         }
     }
 
@@ -119,14 +138,6 @@ public final class ResiliencePanel extends HorizontalLayout {
             }
             report.add(remedies);
         }
-        repair.setVisible(
-                mayRepair
-                        && result.nodes() > 1
-                        && kinds.stream()
-                                .anyMatch(kind ->
-                                        kind != Finding.Kind.SINGLE_ZONE
-                                                && !kind.concernsAccess()
-                                                && !kind.concernsClients()
-                                                && !kind.concernsDisasters()));
+        repair.setVisible(mayRepair);
     }
 }

@@ -1,5 +1,6 @@
 package io.waystation.webapp.ui.lifecycle.topology;
 
+import io.waystation.webapp.ui.WholeNumberField;
 import com.vaadin.flow.component.Component;
 import com.vaadin.flow.component.HasLabel;
 import com.vaadin.flow.component.checkbox.Checkbox;
@@ -46,7 +47,7 @@ public final class TopologyForms {
     public void createGroup() {
         TopologyReport topology = nodes.topology();
         TextField nameField = labelled(new TextField(), "name");
-        nameField.setValue("g" + (topology.groups().size() + 1));
+        nameField.setValue(groups.freeName());
         CheckboxGroup<String> membersField = labelled(new CheckboxGroup<>(), "members");
         membersField.setItems(topology.nodes().stream().map(NodeEntry::id).toList());
         membersField.setHelperText(view.getTranslation("topology.automatic"));
@@ -193,7 +194,7 @@ public final class TopologyForms {
     }
 
     private IntegerField portField() {
-        IntegerField field = labelled(new IntegerField(), "port");
+        IntegerField field = labelled(new WholeNumberField(), "port");
         field.setHelperText(view.getTranslation("topology.automatic"));
         return field;
     }

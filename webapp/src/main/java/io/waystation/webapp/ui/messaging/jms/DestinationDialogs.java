@@ -38,7 +38,7 @@ record DestinationDialogs(ConsoleView view) {
                         () ->
                                 view.operator()
                                         .feature(JmsManagement.class)
-                                        .put(kind, name.getValue().strip(), Map.of()));
+                                        .create(kind, name.getValue().strip()));
     }
 
     /** Edits the settings of the destination itself. An empty field leaves one to the policies. */
@@ -162,8 +162,7 @@ record DestinationDialogs(ConsoleView view) {
     void move(JmsDestination queue) {
         TextField target = Inputs.text(view, "target");
         transfer(
-                new Form(view, queue.name()),
-                "button.jms-move",
+                new Form(view, queue.name()).require(target), "button.jms-move",
                 queue,
                 (jms, selector) -> jms.move(queue.name(), target.getValue().strip(), selector),
                 target);

@@ -1,5 +1,6 @@
 package io.waystation.webapp.ui.messaging.jms;
 
+import io.waystation.webapp.ui.Formats;
 import com.vaadin.flow.component.grid.GridVariant;
 
 import io.waystation.management.messaging.jms.JmsManagement;
@@ -62,7 +63,7 @@ final class PolicyTable extends JmsTable<JmsPolicy> {
         return policy.settings().isEmpty()
                 ? view.getTranslation("jms.source.default")
                 : policy.settings().entrySet().stream()
-                        .map(Object::toString)
+                        .map(each -> each.getKey() + "=" + Formats.setting(each.getKey(), each.getValue()))
                         .collect(Collectors.joining(", "));
     }
 

@@ -1,5 +1,6 @@
 package io.waystation.webapp.ui.messaging.jms;
 
+import io.waystation.webapp.ui.WholeNumberField;
 import com.vaadin.flow.component.formlayout.FormLayout;
 import com.vaadin.flow.component.textfield.IntegerField;
 import com.vaadin.flow.component.textfield.TextArea;
@@ -37,7 +38,7 @@ final class SendForm {
         replyTo = Inputs.text(view, "replyTo");
         timeToLive = Inputs.text(view, "timeToLive");
         timeToLive.setValue("0");
-        priority = new IntegerField(view.getTranslation("jms.priority"));
+        priority = new WholeNumberField(view.getTranslation("jms.priority"));
         priority.setValue(PRIORITY_DEFAULT);
         properties = area("properties");
         properties.setHelperText(view.getTranslation("jms.propertiesHelp"));

@@ -1,5 +1,6 @@
 package io.waystation.webapp.ui.messaging.jms;
 
+import io.waystation.webapp.ui.Formats;
 import io.waystation.management.messaging.jms.EffectiveSetting;
 import io.waystation.management.messaging.jms.JmsPolicy;
 import io.waystation.webapp.ui.ConsoleView;
@@ -11,7 +12,7 @@ final class SettingTable extends JmsTable<EffectiveSetting> {
         super(view, "settings", EffectiveSetting::setting);
         grid.text("jms.setting", each -> view.getTranslation("jms.setting." + each.setting()));
         grid.text("jms.name", EffectiveSetting::setting);
-        grid.text("jms.value", EffectiveSetting::value);
+        grid.text("jms.value", each -> Formats.setting(each.setting(), each.value()));
         grid.text("jms.source", each -> source(view, each));
     }
 

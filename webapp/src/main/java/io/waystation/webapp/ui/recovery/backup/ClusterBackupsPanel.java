@@ -1,5 +1,6 @@
 package io.waystation.webapp.ui.recovery.backup;
 
+import java.util.concurrent.TimeUnit;
 import com.vaadin.flow.component.Component;
 import com.vaadin.flow.component.html.H3;
 import com.vaadin.flow.component.html.Paragraph;
@@ -150,8 +151,7 @@ final class ClusterBackupsPanel extends VerticalLayout {
                                 schedule.timeOfDay().isEmpty()
                                         ? "schedule.next"
                                         : "schedule.nextAt",
-                                schedule.intervalMinutes(),
-                                Formats.time(nextMs),
+                                Formats.duration(TimeUnit.MINUTES.toMillis(schedule.intervalMinutes())), Formats.time(nextMs),
                                 schedule.timeOfDay(),
                                 schedule.timeZone()));
     }

@@ -1,5 +1,6 @@
 package io.waystation.webapp.ui.recovery.backup;
 
+import io.waystation.webapp.ui.WholeNumberField;
 import com.vaadin.flow.component.checkbox.Checkbox;
 import com.vaadin.flow.component.html.Paragraph;
 import com.vaadin.flow.component.textfield.Autocomplete;
@@ -88,7 +89,7 @@ final class ScheduleForm {
     }
 
     private IntegerField number(String name, int value) {
-        IntegerField field = new IntegerField(view.getTranslation("schedule." + name));
+        IntegerField field = new WholeNumberField(view.getTranslation("schedule." + name));
         field.setId("schedule-" + name);
         field.setValue(value);
         return field;

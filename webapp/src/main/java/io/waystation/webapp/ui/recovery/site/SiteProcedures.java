@@ -53,6 +53,20 @@ record SiteProcedures(ConsoleView view, List<Link> links) {
                 () -> sites.reseed(link.mirror(), link.group()));
     }
 
+    /**
+     * Returns whether a failover has anything to do. The primary itself is a target only while it
+     * refuses clients, in which case the link advises that.
+     */
+    static boolean mayFailOver(Link link, List<Sites.SiteNode> nodes) {
+        return survivor(link, nodes).equals(link.primary())
+                ? link.detail().toString().contains("dr failover --to " + link.primary())
+                : !link.state().equals("mirroring");
+    }
+
+    static boolean maySwitchOver(Link link) {
+        return !link.state().equals("disconnected");
+    }
+
     /** Returns the mirror site, unless only the primary site has a master for the group. */
     private static String survivor(Link link, List<Sites.SiteNode> nodes) {
         List<String> running =

@@ -39,6 +39,7 @@ public final class SitesView extends LiveView<SitesView.Snapshot> {
     private final Rows<Sites.Link> links = new Rows<>(Sites.Link::group);
     private final LinkSettingsPanel settings = new LinkSettingsPanel();
     private final transient List<Offer> offers = new ArrayList<>();
+private transient List<Sites.SiteNode> nodes = List.of();
 
     /** What the page displays. */
     public record Snapshot(
@@ -97,19 +98,24 @@ public final class SitesView extends LiveView<SitesView.Snapshot> {
     }
 
     private void offerProcedures() {
-        Predicate<SiteOverview> paired = in(State.PAIRED);
+        Predicate<Sites.Link> maySwitch = SiteProcedures::maySwitchOver;
+        Predicate<Sites.Link> mayFail = link -> SiteProcedures.mayFailOver(link, nodes);
         addToBar(
-                offer(Sites.SWITCH_OVER, "switchover", paired, () -> forAll().switchOver()),
-                offer(Sites.FAIL_OVER, "failover", paired, () -> forAll().failOver()));
+                offer(Sites.SWITCH_OVER, "switchover", forAny(maySwitch), () -> forAll().switchOver()),
+                offer(Sites.FAIL_OVER, "failover", forAny(mayFail), () -> forAll().failOver()));
         new RowActions<Sites.Link>(this)
-                .addToMenu(Sites.SWITCH_OVER, "switchover", link -> forOne(link).switchOver())
-                .addToMenu(Sites.FAIL_OVER, "failover", link -> forOne(link).failOver())
+                .addToMenu(Sites.SWITCH_OVER, "switchover", maySwitch, link -> forOne(link).switchOver())
+                .addToMenu(Sites.FAIL_OVER, "failover", mayFail, link -> forOne(link).failOver())
                 .addToMenu(Sites.RESEED_MIRROR, "reseed", link -> forOne(link).reseed())
                 .addToMenu(
                         SiteChanges.CHANGE_SITES,
                         "group-mode",
                         link -> new ChangeDialogs(this).changeGroup(link.group()))
                 .appendTo(grid, links);
+    }
+
+    private Predicate<SiteOverview> forAny(Predicate<Sites.Link> applies) {
+        return _ -> links.getItems().stream().anyMatch(applies);
     }
 
     private SiteProcedures forAll() {
@@ -180,6 +186,8 @@ public final class SitesView extends LiveView<SitesView.Snapshot> {
     @Override
     public void show(Snapshot snapshot) {
         SiteOverview overview = snapshot.overview;
+nodes = snapshot.nodes;
+links.show(snapshot.links);
         summary.setText(
                 getTranslation(
                         "sites.summary." + overview.state(),
@@ -191,7 +199,7 @@ public final class SitesView extends LiveView<SitesView.Snapshot> {
         pairing.show(snapshot.pairing, isOutage(snapshot));
         differences.show(snapshot.differences, operator().may(SiteChanges.CONFIRM_SITE_CA));
         picture.show(Diagram.ofSites(overview.site(), snapshot.nodes, snapshot.links));
-        links.show(snapshot.links);
+        
         grid.setVisible(overview.state() == State.PAIRED);
         settings.show(overview);
     }
