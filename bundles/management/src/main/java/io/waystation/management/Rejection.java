@@ -49,8 +49,11 @@ public enum Rejection {
                     + " storage"),
     CONFIRMATION_REQUIRED(Reason.INVALID, "Type {0} to confirm it", "confirmation"),
     ALREADY_EXISTS(Reason.CONFLICT, "The name {0} is already in use", "name"),
-    ZONE_NAME(Reason.INVALID, "A zone name must have 1 to 63 letters, digits or the characters . _ - and start with a"
- + " letter or digit, for example room-1", "zone"),
+    ZONE_NAME(
+            Reason.INVALID,
+            "A zone name must have 1 to 63 letters, digits or the characters . _ - and start with a"
+                    + " letter or digit, for example room-1",
+            "zone"),
     MODIFIED(Reason.CONFLICT, "Another user has changed this entry; reload it. Current value: {0}"),
     LAST_CLIENT_USER(
             Reason.INVALID, "The last client user cannot be removed while access control is on"),

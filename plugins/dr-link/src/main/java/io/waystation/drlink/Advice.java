@@ -1,7 +1,7 @@
 package io.waystation.drlink;
 
-import io.waystation.spi.text.Text;
 import io.waystation.spi.GroupName;
+import io.waystation.spi.text.Text;
 
 /** Formats the CLI commands that status details, alarms and errors recommend. */
 final class Advice {
@@ -16,6 +16,7 @@ final class Advice {
     }
 
     static Text ifLost(String lostSite, String site, GroupName group) {
-        return Text.of("SITE_IF_LOST", "If site {0} is lost, run {1}", lostSite, failover(site, group));
+        return Text.of(
+                "SITE_IF_LOST", "If site {0} is lost, run {1}", lostSite, failover(site, group));
     }
 }

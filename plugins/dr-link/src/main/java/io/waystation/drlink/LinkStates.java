@@ -15,7 +15,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -167,7 +166,10 @@ record LinkStates(LinkOptions options, Topology topology) {
 
     private static Text adviceOnConflict(GroupName group, List<ReplicaView> masters) {
         if (masters.size() == 2 && masters.stream().allMatch(ReplicaView::isPrimary)) {
-            return Text.of("SITES_BOTH_PRIMARY", "Both sites are primaries. Move the copy of one to its quarantine with {0}", commands(masters, site -> Advice.reseed(site, group)));
+            return Text.of(
+                    "SITES_BOTH_PRIMARY",
+                    "Both sites are primaries. Move the copy of one to its quarantine with {0}",
+                    commands(masters, site -> Advice.reseed(site, group)));
         }
         List<ReplicaView> copies =
                 masters.stream()
@@ -180,13 +182,18 @@ record LinkStates(LinkOptions options, Topology topology) {
                                         || master.status().role() == SiteRole.UNLINKED)) {
             return Text.EMPTY;
         }
-        return Text.of("SITES_NO_PRIMARY", "Neither site is the primary. Unless a switchover is in progress, choose the copy to continue with: {0}. What only the other site has is quarantined there", commands(copies, site -> Advice.failover(site, group)));
+        return Text.of(
+                "SITES_NO_PRIMARY",
+                "Neither site is the primary. Unless a switchover is in progress, choose the copy"
+                    + " to continue with: {0}. What only the other site has is quarantined there",
+                commands(copies, site -> Advice.failover(site, group)));
     }
 
     private static Text commands(List<ReplicaView> masters, UnaryOperator<String> forSite) {
         return masters.stream()
                 .map(master -> Text.plain(forSite.apply(master.node().site())))
-.reduce((first, second) -> Text.of("COMMAND_OR", "{0} or {1}", first, second)).orElse(Text.EMPTY);
+                .reduce((first, second) -> Text.of("COMMAND_OR", "{0} or {1}", first, second))
+                .orElse(Text.EMPTY);
     }
 
     private static Optional<Text> problem(Stream<ReplicaView> replicas) {

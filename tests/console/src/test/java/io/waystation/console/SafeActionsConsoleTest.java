@@ -1,16 +1,9 @@
 package io.waystation.console;
 
-import java.util.Iterator;
-import java.util.function.Consumer;
 import static io.waystation.system.server.NodeKind.PROCESS;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.io.IOException;
-import java.nio.file.Files;
-import java.util.List;
-import java.util.Map;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -19,6 +12,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.Iterator;
+import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * Tests that the console acts once, keeps a dialog's input after an error, and offers only what can
@@ -84,12 +83,17 @@ final class SafeActionsConsoleTest {
     }
 
     private int count(String css) {
-        return Integer.parseInt(String.valueOf(browser.script("return document.querySelectorAll(arguments[0]).length", css)));
+        return Integer.parseInt(
+                String.valueOf(
+                        browser.script(
+                                "return document.querySelectorAll(arguments[0]).length", css)));
     }
 
     private long records(String action) throws IOException {
         return Files.readAllLines(cluster.home("n1").resolve("log/waystation.log")).stream()
-                .filter(line -> line.contains(ConsoleNode.ADMINISTRATOR + " from ") && line.contains(": " + action))
+                .filter(line ->
+                        line.contains(ConsoleNode.ADMINISTRATOR + " from ")
+                                && line.contains(": " + action))
                 .count();
     }
 
@@ -97,10 +101,21 @@ final class SafeActionsConsoleTest {
     @Order(2)
     void dialogsAskWarnAndKeepTheirInput() throws IOException {
         cluster.run("broker-group", "create", "g3");
-        checkDialogs(browser, "en", List.of("whole number", "new topic ordres", "in use", "selector", "A zone name", "required", "ordering keys"));
+        checkDialogs(
+                browser,
+                "en",
+                List.of(
+                        "whole number",
+                        "new topic ordres",
+                        "in use",
+                        "selector",
+                        "A zone name",
+                        "required",
+                        "ordering keys"));
         try (Browser chinese = Browser.open(cluster.url(), "zh-CN")) {
             ConsoleNode.signIn(chinese);
-            checkDialogs(chinese, "zh", List.of("整数", "新主题 ordres", "已存在", "选择器", "可用区名称", "必填", "顺序键"));
+            checkDialogs(
+                    chinese, "zh", List.of("整数", "新主题 ordres", "已存在", "选择器", "可用区名称", "必填", "顺序键"));
         }
         assertEquals(0, records("SEND_MESSAGE ordres"));
 

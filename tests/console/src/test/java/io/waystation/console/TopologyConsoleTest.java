@@ -136,7 +136,7 @@ final class TopologyConsoleTest {
         messages.awaitMoreIn("g2");
         page.onGroup("g2", "delete-broker-group");
         page.submit("must be consumed first", "is draining");
-page.browser().click("#cancel");
+        page.browser().click("#cancel");
         page.browser().seeText("#broker-groups", "Draining");
         page.browser().picture("topology");
         page.onGroup("g2", "resume-broker-group");

@@ -66,7 +66,9 @@ public final class ErrorMessages {
 
     /** Returns an English detail to follow a translated cause. Other languages omit it. */
     public static String aside(String english) {
-        return english.isEmpty() || Texts.isChinese(UI.getCurrent().getLocale()) ? "" : " (" + english + ")";
+        return english.isEmpty() || Texts.isChinese(UI.getCurrent().getLocale())
+                ? ""
+                : " (" + english + ")";
     }
 
     /** Translates a text by its code. One without a known code stays in English. */

@@ -111,7 +111,7 @@ public final class Form {
     /** Opens the dialog; {@code work} runs when it is submitted with valid input. */
     public void open(String submitKey, Runnable work) {
         cancel.setId("cancel");
-dialog.getFooter().add(cancel);
+        dialog.getFooter().add(cancel);
         openWithButton(submitKey, work);
     }
 
@@ -123,7 +123,7 @@ dialog.getFooter().add(cancel);
         dialog.setRole("alertdialog");
         destructive().open(submitKey, work);
         submit.setId("confirm");
-        
+
         cancel.focus();
     }
 
@@ -145,7 +145,7 @@ dialog.getFooter().add(cancel);
 
     private void openWithButton(String submitKey, Runnable work) {
         checkNumbers(fields);
-submit.setText(view.getTranslation(submitKey));
+        submit.setText(view.getTranslation(submitKey));
         submit.addClickListener(Clicks.once(() -> submit(work)));
         submit.setId("submit");
         submit.addThemeVariants(ButtonVariant.LUMO_PRIMARY);

@@ -86,14 +86,14 @@ public final class Formats {
         UI ui = UI.getCurrent();
         Duration time = Duration.ofMillis(ms);
         if (time.toDays() > 0) {
- return units(ui, "days", time.toDays(), time.toHoursPart());
- }
- if (time.toHours() > 0) {
- return units(ui, "hours", time.toHours(), time.toMinutesPart());
- }
- if (time.toMinutes() > 0) {
- return units(ui, "minutes", time.toMinutes(), time.toSecondsPart());
- }
+            return units(ui, "days", time.toDays(), time.toHoursPart());
+        }
+        if (time.toHours() > 0) {
+            return units(ui, "hours", time.toHours(), time.toMinutesPart());
+        }
+        if (time.toMinutes() > 0) {
+            return units(ui, "minutes", time.toMinutes(), time.toSecondsPart());
+        }
         return ms < 0 ? NONE : ui.getTranslation("duration.seconds", ms / 1000.0);
     }
 

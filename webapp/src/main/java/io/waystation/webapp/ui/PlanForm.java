@@ -43,7 +43,9 @@ public final class PlanForm {
                             .map(step ->
                                     view.getTranslation(
                                             "topology.step." + step.kind(),
-                                            step.arguments().stream().map(ErrorMessages::translate).toArray()))
+                                            step.arguments().stream()
+                                                    .map(ErrorMessages::translate)
+                                                    .toArray()))
                             .toList(),
                     plan.obstacles());
         }

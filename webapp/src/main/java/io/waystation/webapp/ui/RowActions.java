@@ -99,7 +99,8 @@ public final class RowActions<T> {
     }
 
     private void run(Entry<T> entry, Rows<T> rows, T row) {
-        rows.find(rows.getId(row).toString()).filter(entry.applies)
+        rows.find(rows.getId(row).toString())
+                .filter(entry.applies)
                 .ifPresent(latest -> view.attempt(() -> entry.work.accept(latest)));
     }
 

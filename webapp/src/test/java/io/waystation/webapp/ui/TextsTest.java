@@ -45,15 +45,22 @@ final class TextsTest {
         }
     }
 
-    /** The second text would silently replace the first, on a page where it means something else. */
+    /**
+     * The second text would silently replace the first, on a page where it means something else.
+     */
     @Test
     void noKeyIsInOneBundleTwice() throws IOException {
         Set<String> repeated = new TreeSet<>();
-        try (Stream<Path> files = Files.list(Path.of("src/main/resources/io/waystation/webapp/texts"))) {
+        try (Stream<Path> files =
+                Files.list(Path.of("src/main/resources/io/waystation/webapp/texts"))) {
             for (Path file : files.toList()) {
                 Set<String> keys = new HashSet<>();
-                KEY_IN_BUNDLE.matcher(Files.readString(file)).results().map(match -> match.group(1))
-                        .filter(key -> !keys.add(key)).forEach(repeated::add);
+                KEY_IN_BUNDLE
+                        .matcher(Files.readString(file))
+                        .results()
+                        .map(match -> match.group(1))
+                        .filter(key -> !keys.add(key))
+                        .forEach(repeated::add);
             }
         }
         assertEquals(Set.of(), repeated);

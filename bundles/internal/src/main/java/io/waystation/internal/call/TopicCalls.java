@@ -15,7 +15,8 @@ public final class TopicCalls {
             BrokerCall.of("topics.storage", Holdings.class, StorageStatus.class).local();
 
     /** Lists the cluster's automatically created topics, which a new broker group adopts. */
-    public static final BrokerCall<None, TopicNames> AUTOMATIC = BrokerCall.of("topics.automatic", None.class, TopicNames.class);
+    public static final BrokerCall<None, TopicNames> AUTOMATIC =
+            BrokerCall.of("topics.automatic", None.class, TopicNames.class);
 
     private TopicCalls() {}
 

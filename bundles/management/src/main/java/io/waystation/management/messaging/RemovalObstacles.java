@@ -1,6 +1,5 @@
 package io.waystation.management.messaging;
 
-import io.waystation.spi.text.Text;
 import io.waystation.client.GroupTopics;
 import io.waystation.client.Puller;
 import io.waystation.internal.call.TopicCalls;
@@ -8,6 +7,7 @@ import io.waystation.internal.call.TopicName;
 import io.waystation.internal.call.TopicSummary;
 import io.waystation.management.Resource;
 import io.waystation.management.core.connect.Cluster;
+import io.waystation.spi.text.Text;
 import io.waystation.wire.body.MessageQueue;
 import io.waystation.wire.message.Names;
 
@@ -31,14 +31,20 @@ record RemovalObstacles(Cluster cluster, Predicate<Resource> isVisible) {
         // missed.
         long pending = group.waiting(topic);
         if (pending != 0) {
-            return pending < 0 ? Text.of("LEFT_PENDING_UNKNOWN", "perhaps some scheduled or half messages") : Text.of("LEFT_PENDING", "{0} scheduled or half messages", pending);
+            return pending < 0
+                    ? Text.of("LEFT_PENDING_UNKNOWN", "perhaps some scheduled or half messages")
+                    : Text.of("LEFT_PENDING", "{0} scheduled or half messages", pending);
         }
         List<Text> left = unconsumed(group, topic);
         TopicCalls.Figures figures =
                 cluster.call(group.master(), TopicCalls.SUMMARY, new TopicName(topic));
         long unimported = figures.unimported();
         if (unimported > 0) {
-            left.add(Text.of("LEFT_FOR_JMS", "{0} messages for a linked JMS destination", unimported));
+            left.add(
+                    Text.of(
+                            "LEFT_FOR_JMS",
+                            "{0} messages for a linked JMS destination",
+                            unimported));
         }
         long ageMs = figures.promisedAgeMs();
         long promised = ageMs == 0 ? 0 : countYoungerThan(group, topic, ageMs);
@@ -49,7 +55,12 @@ record RemovalObstacles(Cluster cluster, Predicate<Resource> isVisible) {
                             .map(TopicSummary.Limit::policy)
                             .findAny()
                             .orElse("");
-            left.add(Text.of("LEFT_PROMISED", "{0} messages within the age that policy '{1}' promises", promised, policy));
+            left.add(
+                    Text.of(
+                            "LEFT_PROMISED",
+                            "{0} messages within the age that policy '{1}' promises",
+                            promised,
+                            policy));
         }
         return Text.join(", ", left);
     }
@@ -60,7 +71,11 @@ record RemovalObstacles(Cluster cluster, Predicate<Resource> isVisible) {
         long unread = consumers.isEmpty() ? group.messages(topic) : 0;
         List<Text> left = new ArrayList<>();
         if (unread > 0) {
-            left.add(Text.of("LEFT_UNASKED", "{0} messages that no consumer group has asked for", unread));
+            left.add(
+                    Text.of(
+                            "LEFT_UNASKED",
+                            "{0} messages that no consumer group has asked for",
+                            unread));
         }
         for (String consumer : consumers) {
             long own = group.backlog(consumer, topic);
@@ -70,7 +85,10 @@ record RemovalObstacles(Cluster cluster, Predicate<Resource> isVisible) {
                             .mapToLong(popRetries -> group.backlog(consumer, popRetries))
                             .sum();
             if (own + retries > 0) {
-                Text name = isVisible.test(Resource.group(consumer)) ? Text.plain(consumer) : Text.of("LEFT_HIDDEN_GROUP", "another consumer group");
+                Text name =
+                        isVisible.test(Resource.group(consumer))
+                                ? Text.plain(consumer)
+                                : Text.of("LEFT_HIDDEN_GROUP", "another consumer group");
                 left.add(Text.of("LEFT_FOR_GROUP", "{0} messages for {1}", own + retries, name));
             }
         }

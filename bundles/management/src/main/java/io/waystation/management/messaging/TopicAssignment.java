@@ -1,6 +1,5 @@
 package io.waystation.management.messaging;
 
-import io.waystation.spi.text.Text;
 import io.waystation.client.Admin;
 import io.waystation.client.GroupTopics;
 import io.waystation.client.LossConsent;
@@ -14,6 +13,7 @@ import io.waystation.management.Rejection;
 import io.waystation.management.Resource;
 import io.waystation.management.core.connect.Cluster;
 import io.waystation.management.messaging.TopicMove.Kind;
+import io.waystation.spi.text.Text;
 import io.waystation.wire.body.QueueData;
 import io.waystation.wire.body.TopicConfig;
 

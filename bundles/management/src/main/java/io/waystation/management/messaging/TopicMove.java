@@ -1,6 +1,7 @@
 package io.waystation.management.messaging;
 
 import io.waystation.spi.text.Text;
+
 /**
  * The addition of a topic to a broker group, or its removal from one.
  *

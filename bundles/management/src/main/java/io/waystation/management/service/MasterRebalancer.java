@@ -1,19 +1,18 @@
 package io.waystation.management.service;
 
-import java.util.HashMap;
-import java.util.function.LongSupplier;
-import io.waystation.management.cluster.HandOver;
-import io.waystation.management.core.connect.Replica;
 import io.waystation.management.ManagementException;
+import io.waystation.management.cluster.HandOver;
 import io.waystation.management.cluster.MasterBalance;
 import io.waystation.management.core.connect.BrokerGroup;
 import io.waystation.management.core.connect.FailingReplicas;
+import io.waystation.management.core.connect.Replica;
 import io.waystation.management.core.state.KeyValueCache;
 import io.waystation.management.core.state.Setting;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -21,10 +20,12 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 
 /**
  * Rebalances masters across the nodes after failovers, once no group's master or in-sync set has
- * changed for a configured time. Among the nodes that can reach each other, only one rebalances. The wait is short after a rolling restart or a change of zone, which are no sign of instability.
+ * changed for a configured time. Among the nodes that can reach each other, only one rebalances.
+ * The wait is short after a rolling restart or a change of zone, which are no sign of instability.
  * Called from one thread; does not block.
  */
 final class MasterRebalancer {
@@ -70,9 +71,14 @@ final class MasterRebalancer {
      * @param executor the executor that runs {@code work}
      */
     MasterRebalancer(
-            String self, LongSupplier restartedMs, KeyValueCache settings, BooleanSupplier isOnDuty, Runnable work, Executor executor) {
-this.self = self;
-this.restartedMs = restartedMs;
+            String self,
+            LongSupplier restartedMs,
+            KeyValueCache settings,
+            BooleanSupplier isOnDuty,
+            Runnable work,
+            Executor executor) {
+        this.self = self;
+        this.restartedMs = restartedMs;
         this.settings = settings;
         this.isOnDuty = isOnDuty;
         this.work = work;
@@ -107,7 +113,8 @@ this.restartedMs = restartedMs;
     }
 
     private boolean isDue(long nowMs, List<BrokerGroup> groups, List<HandOver> plan) {
-        long quietMs = TimeUnit.SECONDS.toMillis(Setting.SPREAD_SECONDS.numberIn(settings.current()));
+        long quietMs =
+                TimeUnit.SECONDS.toMillis(Setting.SPREAD_SECONDS.numberIn(settings.current()));
         if (quietMs == 0) {
             return false;
         }
@@ -115,7 +122,8 @@ this.restartedMs = restartedMs;
             return isOnDuty.getAsBoolean();
         }
         if (nowMs - sinceMs < QUIET_AFTER_MAINTENANCE_MS
-                || groups.stream().anyMatch(group -> group.inSyncCount() < group.members().size())) {
+                || groups.stream()
+                        .anyMatch(group -> group.inSyncCount() < group.members().size())) {
             return false;
         }
         if (restartedMs.getAsLong() > nowMs - MAINTENANCE_MS) {

@@ -1,8 +1,5 @@
 package io.waystation.management.service;
 
-import io.waystation.management.core.operation.Operation;
-import io.waystation.management.core.operation.OperationLedger;
-import io.waystation.management.core.operation.OperationType;
 import io.waystation.internal.tls.NodeTls;
 import io.waystation.internal.transport.NodeTransport;
 import io.waystation.management.cluster.Nodes;
@@ -17,6 +14,9 @@ import io.waystation.management.core.feature.Duty;
 import io.waystation.management.core.feature.LocalNode;
 import io.waystation.management.core.feature.ManagementFeature;
 import io.waystation.management.core.feature.NodeServices;
+import io.waystation.management.core.operation.Operation;
+import io.waystation.management.core.operation.OperationLedger;
+import io.waystation.management.core.operation.OperationType;
 import io.waystation.management.core.rpc.NodeCalls;
 import io.waystation.management.core.state.KeyValueCache;
 import io.waystation.management.core.state.PeriodicRefresh;
@@ -116,7 +116,9 @@ final class SamplingFeature implements ManagementFeature {
                 node.get(AlarmBoard.class),
                 node.get(KeyValueCache.class),
                 node.get(Notifiers.class),
-                new MasterRebalancer(self.id(), () -> restartedMs(node.get(OperationLedger.class)),
+                new MasterRebalancer(
+                        self.id(),
+                        () -> restartedMs(node.get(OperationLedger.class)),
                         node.get(KeyValueCache.class),
                         node.get(Duty.class)::isOnDuty,
                         () -> rebalanceMasters(node),
@@ -126,7 +128,8 @@ final class SamplingFeature implements ManagementFeature {
     }
 
     private static long restartedMs(OperationLedger operations) {
-        return operations.latest(OperationType.ROLLING_RESTART, "")
+        return operations
+                .latest(OperationType.ROLLING_RESTART, "")
                 .filter(restart -> restart.state() == Operation.State.DONE)
                 .map(Operation::updatedMs)
                 .orElse(Long.MIN_VALUE);

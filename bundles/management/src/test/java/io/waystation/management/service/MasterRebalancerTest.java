@@ -1,10 +1,10 @@
 package io.waystation.management.service;
 
-import io.waystation.management.core.connect.Replica;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.waystation.management.cluster.MasterBalanceTest;
 import io.waystation.management.core.connect.BrokerGroup;
+import io.waystation.management.core.connect.Replica;
 import io.waystation.management.core.metadata.NodeMetadata;
 import io.waystation.management.core.state.KeyValueCache;
 import io.waystation.management.core.state.Setting;
@@ -29,14 +29,21 @@ final class MasterRebalancerTest {
     private KeyValueCache settings;
     private MasterRebalancer masters;
     private int count;
-private long restartedMs = Long.MIN_VALUE;
+    private long restartedMs = Long.MIN_VALUE;
     private boolean isOnDuty = true;
 
     @BeforeEach
     void open(@TempDir Path directory) {
         metadata = NodeMetadata.standalone(directory);
         settings = metadata.store();
-        masters = new MasterRebalancer("n1", () -> restartedMs, settings, () -> isOnDuty, () -> count++, Runnable::run);
+        masters =
+                new MasterRebalancer(
+                        "n1",
+                        () -> restartedMs,
+                        settings,
+                        () -> isOnDuty,
+                        () -> count++,
+                        Runnable::run);
     }
 
     @AfterEach
@@ -85,10 +92,31 @@ private long restartedMs = Long.MIN_VALUE;
     }
 
     private static List<BrokerGroup> crowdedWithThirdNodeIn(String zone) {
-        Replica third = new Replica("n3", zone, "n3:10911", Replica.State.SLAVE, true, true, false, false, 0, 0, 0);
+        Replica third =
+                new Replica(
+                        "n3",
+                        zone,
+                        "n3:10911",
+                        Replica.State.SLAVE,
+                        true,
+                        true,
+                        false,
+                        false,
+                        0,
+                        0,
+                        0);
         return groups("n1", "n1", "n2", "n3").stream()
-                .map(group -> new BrokerGroup(group.name(), group.strategy(), group.term(), group.master(), group.members(), group.inSync(), group.minInSync(), group.knowledge(),
-                        List.of(group.replicas().get(0), group.replicas().get(1), third)))
+                .map(group ->
+                        new BrokerGroup(
+                                group.name(),
+                                group.strategy(),
+                                group.term(),
+                                group.master(),
+                                group.members(),
+                                group.inSync(),
+                                group.minInSync(),
+                                group.knowledge(),
+                                List.of(group.replicas().get(0), group.replicas().get(1), third)))
                 .toList();
     }
 

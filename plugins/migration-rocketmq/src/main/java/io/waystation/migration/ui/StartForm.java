@@ -1,6 +1,5 @@
 package io.waystation.migration.ui;
 
-import io.waystation.webapp.ui.WholeNumberField;
 import static io.waystation.migration.ui.MigrationForms.field;
 
 import com.vaadin.flow.component.checkbox.Checkbox;
@@ -24,6 +23,7 @@ import io.waystation.webapp.ui.DataGrid;
 import io.waystation.webapp.ui.ErrorMessages;
 import io.waystation.webapp.ui.Form;
 import io.waystation.webapp.ui.RestartScreen;
+import io.waystation.webapp.ui.WholeNumberField;
 
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -126,7 +126,11 @@ public final class BrokerGroupsView extends LiveView<BrokerGroupsView.Data> {
         Predicate<BrokerGroup> isRegistered = group -> entry(group).isPresent();
         Predicate<BrokerGroup> isReplicated = group -> group.members().size() > 1;
         new RowActions<BrokerGroup>(this)
-                .add(BrokerGroups.HAND_OVER, "hand-over", group -> !ReplicaDialogs.successors(group).isEmpty(), dialogs::chooseMaster)
+                .add(
+                        BrokerGroups.HAND_OVER,
+                        "hand-over",
+                        group -> !ReplicaDialogs.successors(group).isEmpty(),
+                        dialogs::chooseMaster)
                 .addToMenu(
                         BrokerGroups.ADD_REPLICA,
                         "add-replica",

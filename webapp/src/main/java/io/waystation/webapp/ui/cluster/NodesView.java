@@ -127,7 +127,8 @@ public final class NodesView extends LiveView<NodesView.Data> {
                 .add(Nodes.RESTART_NODE, "restart", this::isReachable, dialogs::restart)
                 .addToMenu(
                         NodeLifecycle.CHANGE_NODE,
-                        "change-node", isRegistered.and(this::isReachable),
+                        "change-node",
+                        isRegistered.and(this::isReachable),
                         node -> withEntry(node, new TopologyForms(this)::changeNode))
                 .addToMenu(
                         NodeLifecycle.CHANGE_NODE,

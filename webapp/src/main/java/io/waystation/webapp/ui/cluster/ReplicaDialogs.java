@@ -24,11 +24,16 @@ import java.util.function.UnaryOperator;
 record ReplicaDialogs(ConsoleView view) {
     /** Returns the nodes that can take a group over now. */
     static List<String> successors(BrokerGroup group) {
-        return group.members().stream().filter(node -> HandOver.of(group, node).isPossible()).toList();
+        return group.members().stream()
+                .filter(node -> HandOver.of(group, node).isPossible())
+                .toList();
     }
 
     void chooseMaster(BrokerGroup group) {
-        chooseNode(group.name(), "hand-over", successors(group),
+        chooseNode(
+                group.name(),
+                "hand-over",
+                successors(group),
                 node ->
                         preview(
                                 view.operator()
@@ -122,7 +127,8 @@ record ReplicaDialogs(ConsoleView view) {
     void chooseNewReplica(BrokerGroup group) {
         List<String> others =
                 view.operator().feature(Nodes.class).list().stream()
-                        .filter(node -> node.state() == Node.State.UP).map(Node::id)
+                        .filter(node -> node.state() == Node.State.UP)
+                        .map(Node::id)
                         .filter(node -> !group.members().contains(node))
                         .toList();
         if (others.isEmpty()) {

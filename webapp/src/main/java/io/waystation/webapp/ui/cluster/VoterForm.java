@@ -40,7 +40,7 @@ record VoterForm(
         nodes.setItems(
                 operator.feature(Nodes.class).list().stream()
                         .filter(node -> node.voter() == listsVoters)
-.filter(node -> listsVoters || node.state() == Node.State.UP)
+                        .filter(node -> listsVoters || node.state() == Node.State.UP)
                         .map(Node::id)
                         .toList());
         Paragraph previewText = new Paragraph(view.getTranslation("voters.choose"));
@@ -55,7 +55,8 @@ record VoterForm(
                                                 operator.feature(Voters.class),
                                                 List.copyOf(event.getValue()))))));
         new Form(view, view.getTranslation("button." + action))
-                .with(nodes, previewText).require(nodes)
+                .with(nodes, previewText)
+                .require(nodes)
                 .open(
                         "button." + action,
                         () -> {

@@ -1,6 +1,5 @@
 package io.waystation.webapp.ui.messaging;
 
-import io.waystation.webapp.ui.WholeNumberField;
 import com.vaadin.flow.component.Component;
 import com.vaadin.flow.component.checkbox.Checkbox;
 import com.vaadin.flow.component.textfield.IntegerField;
@@ -8,6 +7,7 @@ import com.vaadin.flow.component.textfield.TextField;
 
 import io.waystation.management.messaging.DeliverySettings;
 import io.waystation.webapp.ui.Form;
+import io.waystation.webapp.ui.WholeNumberField;
 
 /** The fields that the forms for creating and editing a consumer group share. */
 final class DeliveryFields {

@@ -1,7 +1,5 @@
 package io.waystation.webapp.ui.messaging;
 
-import io.waystation.management.messaging.Topics;
-import io.waystation.webapp.ui.WholeNumberField;
 import com.vaadin.flow.component.formlayout.FormLayout;
 import com.vaadin.flow.component.textfield.IntegerField;
 import com.vaadin.flow.component.textfield.TextArea;
@@ -9,8 +7,10 @@ import com.vaadin.flow.component.textfield.TextField;
 
 import io.waystation.management.core.connect.Topic;
 import io.waystation.management.messaging.MessageDraft;
+import io.waystation.management.messaging.Topics;
 import io.waystation.webapp.ui.ConsoleView;
 import io.waystation.webapp.ui.Form;
+import io.waystation.webapp.ui.WholeNumberField;
 
 import java.util.Map;
 import java.util.TreeMap;
@@ -87,7 +87,7 @@ final class MessageForm {
         names.setResponsiveSteps(
                 new FormLayout.ResponsiveStep("0", 1), new FormLayout.ResponsiveStep("30rem", 4));
         Form form = new Form(view, title);
-form.wide()
+        form.wide()
                 .with(names, properties, body)
                 .require(topic)
                 .check(
@@ -107,19 +107,22 @@ form.wide()
                                         .lines()
                                         .allMatch(line -> line.isBlank() || line.contains("=")),
                         "messages.propertiesHelp")
-                .open(
-                        "button.send",
-                        () -> submit(form, send));
+                .open("button.send", () -> submit(form, send));
     }
 
     /** Asks before a send to a topic that does not exist, whose name is probably mistyped. */
     private void submit(Form form, Function<MessageDraft, String> send) {
         MessageDraft draft = draft();
-        Runnable work = () -> view.showInfo(view.getTranslation("messages.sent", send.apply(draft)));
+        Runnable work =
+                () -> view.showInfo(view.getTranslation("messages.sent", send.apply(draft)));
         if (view.operator().feature(Topics.class).find(draft.topic()).isPresent()) {
             work.run();
         } else {
-            form.ask("send", view.getTranslation("messages.newTopic", draft.topic()), view.getTranslation("messages.newTopicHelp"), work);
+            form.ask(
+                    "send",
+                    view.getTranslation("messages.newTopic", draft.topic()),
+                    view.getTranslation("messages.newTopicHelp"),
+                    work);
         }
     }
 

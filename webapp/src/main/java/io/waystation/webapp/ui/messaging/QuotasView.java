@@ -1,6 +1,5 @@
 package io.waystation.webapp.ui.messaging;
 
-import io.waystation.webapp.ui.WholeNumberField;
 import com.vaadin.flow.component.button.ButtonVariant;
 import com.vaadin.flow.component.html.Paragraph;
 import com.vaadin.flow.component.html.Span;
@@ -21,6 +20,7 @@ import io.waystation.webapp.ui.MainLayout;
 import io.waystation.webapp.ui.RowActions;
 import io.waystation.webapp.ui.Rows;
 import io.waystation.webapp.ui.Status;
+import io.waystation.webapp.ui.WholeNumberField;
 
 import java.util.List;
 

@@ -1,6 +1,5 @@
 package io.waystation.webapp.ui.messaging;
 
-import io.waystation.webapp.ui.WholeNumberField;
 import com.vaadin.flow.component.checkbox.Checkbox;
 import com.vaadin.flow.component.textfield.IntegerField;
 import com.vaadin.flow.component.textfield.TextField;
@@ -14,6 +13,7 @@ import io.waystation.webapp.ui.ConsoleView;
 import io.waystation.webapp.ui.ErrorMessages;
 import io.waystation.webapp.ui.Form;
 import io.waystation.webapp.ui.Links;
+import io.waystation.webapp.ui.WholeNumberField;
 import io.waystation.webapp.ui.messaging.undelete.DeletedDialog;
 
 import java.util.ArrayList;

@@ -1,10 +1,10 @@
 package io.waystation.webapp.ui.messaging;
 
-import io.waystation.webapp.ui.ErrorMessages;
 import io.waystation.management.messaging.TopicHost;
 import io.waystation.management.messaging.TopicMove;
 import io.waystation.management.messaging.Topics;
 import io.waystation.webapp.ui.ConsoleView;
+import io.waystation.webapp.ui.ErrorMessages;
 import io.waystation.webapp.ui.Form;
 
 import java.util.List;

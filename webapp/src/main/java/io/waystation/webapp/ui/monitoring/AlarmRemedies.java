@@ -1,6 +1,5 @@
 package io.waystation.webapp.ui.monitoring;
 
-import io.waystation.webapp.ui.Formats;
 import com.vaadin.flow.component.Component;
 import com.vaadin.flow.component.html.Anchor;
 
@@ -13,6 +12,7 @@ import io.waystation.management.monitoring.alert.AlarmType;
 import io.waystation.spi.alarm.AlarmSubject.Kind;
 import io.waystation.webapp.ui.ConsoleView;
 import io.waystation.webapp.ui.DetailView;
+import io.waystation.webapp.ui.Formats;
 import io.waystation.webapp.ui.Links;
 
 import java.net.URLEncoder;

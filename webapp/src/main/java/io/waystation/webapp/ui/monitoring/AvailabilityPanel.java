@@ -1,6 +1,5 @@
 package io.waystation.webapp.ui.monitoring;
 
-import io.waystation.webapp.ui.ErrorMessages;
 import com.vaadin.flow.component.grid.Grid;
 import com.vaadin.flow.component.grid.GridVariant;
 import com.vaadin.flow.component.html.Div;
@@ -13,6 +12,7 @@ import io.waystation.management.monitoring.probe.Outage;
 import io.waystation.management.monitoring.probe.ProbeResult;
 import io.waystation.management.service.Operator;
 import io.waystation.webapp.ui.DataGrid;
+import io.waystation.webapp.ui.ErrorMessages;
 import io.waystation.webapp.ui.Formats;
 import io.waystation.webapp.ui.Links;
 import io.waystation.webapp.ui.Panel;
@@ -61,8 +61,7 @@ final class AvailabilityPanel extends Div {
     }
 
     private String describe(ProbeResult result, String address, String detail) {
-        return getTranslation("probe.result." + result, address)
-                + ErrorMessages.aside(detail);
+        return getTranslation("probe.result." + result, address) + ErrorMessages.aside(detail);
     }
 
     private Span badge(Observation group) {

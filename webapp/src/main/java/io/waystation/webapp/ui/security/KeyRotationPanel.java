@@ -1,6 +1,5 @@
 package io.waystation.webapp.ui.security;
 
-import io.waystation.webapp.ui.WholeNumberField;
 import com.vaadin.flow.component.html.Div;
 import com.vaadin.flow.component.html.H3;
 import com.vaadin.flow.component.html.Paragraph;
@@ -14,6 +13,7 @@ import io.waystation.webapp.ui.Form;
 import io.waystation.webapp.ui.Formats;
 import io.waystation.webapp.ui.RowActions;
 import io.waystation.webapp.ui.Rows;
+import io.waystation.webapp.ui.WholeNumberField;
 
 import java.time.Duration;
 import java.util.List;

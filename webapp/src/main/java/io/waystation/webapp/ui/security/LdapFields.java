@@ -1,6 +1,5 @@
 package io.waystation.webapp.ui.security;
 
-import io.waystation.webapp.ui.WholeNumberField;
 import com.vaadin.flow.component.Component;
 import com.vaadin.flow.component.HasHelper;
 import com.vaadin.flow.component.HasLabel;
@@ -17,6 +16,7 @@ import com.vaadin.flow.component.textfield.TextField;
 import io.waystation.management.security.directory.DirectorySettings;
 import io.waystation.management.security.directory.DirectorySettings.Kind;
 import io.waystation.webapp.ui.Panel;
+import io.waystation.webapp.ui.WholeNumberField;
 
 import java.util.List;
 import java.util.Objects;

@@ -1,6 +1,5 @@
 package io.waystation.webapp.ui.security;
 
-import io.waystation.webapp.ui.WholeNumberField;
 import com.vaadin.flow.component.Component;
 import com.vaadin.flow.component.checkbox.Checkbox;
 import com.vaadin.flow.component.textfield.Autocomplete;
@@ -17,6 +16,7 @@ import io.waystation.webapp.ui.ConsoleView;
 import io.waystation.webapp.ui.Form;
 import io.waystation.webapp.ui.Panel;
 import io.waystation.webapp.ui.TestReportList;
+import io.waystation.webapp.ui.WholeNumberField;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,5 @@
 package io.waystation.webapp.ui.security;
 
-import io.waystation.webapp.ui.WholeNumberField;
 import com.vaadin.flow.component.checkbox.Checkbox;
 import com.vaadin.flow.component.formlayout.FormLayout;
 import com.vaadin.flow.component.html.Div;
@@ -18,6 +17,7 @@ import io.waystation.management.security.syslog.SyslogSettings;
 import io.waystation.webapp.ui.ConsoleView;
 import io.waystation.webapp.ui.Form;
 import io.waystation.webapp.ui.TestReportList;
+import io.waystation.webapp.ui.WholeNumberField;
 
 import java.util.Objects;
 

@@ -47,7 +47,12 @@ public record TopicSummaryProcessor(
                 (name, reply) ->
                         storage.use(name.topic(), reply.from(use -> figures(name.topic(), use))));
         calls.serve(TopicCalls.STATES, (_, reply) -> storage.topics(onReader(reply, this::states)));
-        calls.serve(TopicCalls.AUTOMATIC, (_, reply) -> reply.done(new TopicCalls.TopicNames(List.copyOf(context.routes().automaticTopics().keySet()))));
+        calls.serve(
+                TopicCalls.AUTOMATIC,
+                (_, reply) ->
+                        reply.done(
+                                new TopicCalls.TopicNames(
+                                        List.copyOf(context.routes().automaticTopics().keySet()))));
         calls.serve(
                 TopicCalls.STORAGE,
                 (query, reply) ->

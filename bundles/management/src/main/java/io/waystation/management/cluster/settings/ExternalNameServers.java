@@ -1,12 +1,12 @@
 package io.waystation.management.cluster.settings;
 
-import java.util.TreeMap;
 import io.waystation.management.core.feature.LocalNode;
 import io.waystation.management.core.rpc.NodeCalls;
 import io.waystation.management.core.state.LocalSettings;
 import io.waystation.wire.net.Addresses;
 
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /** Finds the addresses with which external clients are configured. Thread-safe; calls block. */

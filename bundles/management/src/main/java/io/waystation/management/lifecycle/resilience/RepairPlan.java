@@ -1,6 +1,7 @@
 package io.waystation.management.lifecycle.resilience;
 
 import io.waystation.spi.text.Text;
+
 import java.util.List;
 
 /**

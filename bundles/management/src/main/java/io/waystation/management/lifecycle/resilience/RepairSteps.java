@@ -1,6 +1,5 @@
 package io.waystation.management.lifecycle.resilience;
 
-import io.waystation.spi.text.Text;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.cluster.Nodes;
@@ -8,6 +7,7 @@ import io.waystation.management.cluster.Polling;
 import io.waystation.management.cluster.config.ClusterConfiguration;
 import io.waystation.management.core.connect.GroupReader;
 import io.waystation.spi.replication.GroupOptions.BelowMinimum;
+import io.waystation.spi.text.Text;
 
 import java.util.List;
 import java.util.Locale;
@@ -99,10 +99,12 @@ record RepairSteps(LayoutReader reader, ClusterConfiguration configuration, Node
             return Finding.Kind.STANDALONE.of("", List.of()).text();
         }
         if (repair.needsZoneChoice() && belowMinZones.isEmpty()) {
-            return Text.of("REPAIR_ZONE_CHOICE", "The replicas are in two zones. Choose what the surviving zone does with"
-                    + " belowMinZones (--below-min-zones): 'degrade' keeps writing, 'refuse'"
-                    + " waits for the other zone.");
-}
-return Text.EMPTY;
+            return Text.of(
+                    "REPAIR_ZONE_CHOICE",
+                    "The replicas are in two zones. Choose what the surviving zone does with"
+                        + " belowMinZones (--below-min-zones): 'degrade' keeps writing, 'refuse'"
+                        + " waits for the other zone.");
+        }
+        return Text.EMPTY;
     }
 }

@@ -1,7 +1,7 @@
 package io.waystation.management.lifecycle.setup;
 
-import io.waystation.management.Rejection;
 import io.waystation.management.ManagementException;
+import io.waystation.management.Rejection;
 import io.waystation.spi.settings.ValueType;
 import io.waystation.spi.text.Text;
 
@@ -37,9 +37,7 @@ final class ChoiceRules {
                             .at("name"));
         }
         if (!accepts(new ValueType.Name(), desired.zone())) {
-            problems.put(
-                    SetupCheck.ZONE,
-                    Rejection.ZONE_NAME.text());
+            problems.put(SetupCheck.ZONE, Rejection.ZONE_NAME.text());
         }
         checkAddress(desired.address(), problems);
         if (desired.joins()) {

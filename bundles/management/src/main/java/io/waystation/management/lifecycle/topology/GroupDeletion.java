@@ -226,8 +226,16 @@ record GroupDeletion(
         if (!plan.obstacles().isEmpty()) {
             access.submit(new TopologyChange.SetDraining(group, false));
         }
-        List<Text> backlog = steps(plan.checked(), Kind.AWAIT_CONSUMERS).stream().map(Step::arguments)
- .map(each -> Text.of("TOPIC_UNCONSUMED", "Topic {0} must be consumed first: {1}.", each.getFirst(), each.getLast())).toList();
+        List<Text> backlog =
+                steps(plan.checked(), Kind.AWAIT_CONSUMERS).stream()
+                        .map(Step::arguments)
+                        .map(each ->
+                                Text.of(
+                                        "TOPIC_UNCONSUMED",
+                                        "Topic {0} must be consumed first: {1}.",
+                                        each.getFirst(),
+                                        each.getLast()))
+                        .toList();
         if (!backlog.isEmpty()) {
             throw Reason.CONFLICT.because(
                     "BROKER_GROUP_NOT_EMPTY",

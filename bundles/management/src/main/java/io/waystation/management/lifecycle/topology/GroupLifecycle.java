@@ -1,14 +1,8 @@
 package io.waystation.management.lifecycle.topology;
 
-import java.util.Set;
-import java.util.TreeSet;
-import java.util.ArrayList;
+import io.waystation.controller.TopologyChange;
 import io.waystation.internal.call.None;
 import io.waystation.internal.call.TopicCalls;
-import io.waystation.management.core.connect.Topic;
-import io.waystation.management.lifecycle.topology.TopologyPlan.Step;
-import io.waystation.management.lifecycle.topology.TopologyPlan.Kind;
-import io.waystation.controller.TopologyChange;
 import io.waystation.internal.topology.GroupDefinition;
 import io.waystation.management.Action;
 import io.waystation.management.ActionContext;
@@ -17,12 +11,18 @@ import io.waystation.management.Default;
 import io.waystation.management.Endpoint;
 import io.waystation.management.Role;
 import io.waystation.management.core.connect.Cluster;
+import io.waystation.management.core.connect.Topic;
 import io.waystation.management.core.operation.OperationRunner;
 import io.waystation.management.core.operation.OperationType;
+import io.waystation.management.lifecycle.topology.TopologyPlan.Kind;
+import io.waystation.management.lifecycle.topology.TopologyPlan.Step;
 import io.waystation.management.messaging.Topics;
 import io.waystation.management.messaging.jms.JmsManagement;
 
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * Creates, moves and deletes broker groups on behalf of one operator. Thread-safe. If a
@@ -69,7 +69,8 @@ public final class GroupLifecycle {
 
     /** Proposes a name for a new broker group. */
     public String freeName() {
-        return context.preview(CREATE_BROKER_GROUP, () -> GroupPlacement.freeName(access.state(), Set.of()));
+        return context.preview(
+                CREATE_BROKER_GROUP, () -> GroupPlacement.freeName(access.state(), Set.of()));
     }
 
     @Endpoint(
@@ -83,13 +84,18 @@ public final class GroupLifecycle {
             @Default("0") int port) {
         return context.preview(
                 CREATE_BROKER_GROUP,
-                () -> withAdoptedTopics(placement().create(name, members, strategy, port).plan(), name));
+                () ->
+                        withAdoptedTopics(
+                                placement().create(name, members, strategy, port).plan(), name));
     }
 
     /** Adds the topics that the brokers copy to a new group on their own. */
     private TopologyPlan withAdoptedTopics(TopologyPlan plan, String name) {
         Set<String> adopted = new TreeSet<>();
-        cluster.callAll(TopicCalls.AUTOMATIC, None.NONE).responses().values().forEach(each -> adopted.addAll(each.names()));
+        cluster.callAll(TopicCalls.AUTOMATIC, None.NONE)
+                .responses()
+                .values()
+                .forEach(each -> adopted.addAll(each.names()));
         adopted.removeIf(topic -> !Topic.isUserTopic(topic));
         if (adopted.isEmpty()) {
             return plan;

@@ -1,7 +1,5 @@
 package io.waystation.management.lifecycle.topology;
 
-import java.util.Set;
-import java.util.stream.IntStream;
 import io.waystation.controller.ControllerErrors;
 import io.waystation.controller.ControllerState;
 import io.waystation.controller.PortAllocator;
@@ -24,8 +22,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -40,7 +40,9 @@ record GroupPlacement(TopologyAccess access, ControllerState state) {
     static String freeName(ControllerState state, Set<String> planned) {
         return IntStream.iterate(state.topology().groups().size() + 1, number -> number + 1)
                 .mapToObj(number -> new GroupName("g" + number))
-                .filter(name -> state.group(name) == null && !state.topology().deletedGroups().contains(name))
+                .filter(name ->
+                        state.group(name) == null
+                                && !state.topology().deletedGroups().contains(name))
                 .map(GroupName::value)
                 .filter(name -> !planned.contains(name))
                 .findFirst()

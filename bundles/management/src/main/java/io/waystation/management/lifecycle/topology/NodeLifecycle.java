@@ -1,6 +1,5 @@
 package io.waystation.management.lifecycle.topology;
 
-import io.waystation.spi.settings.ValueType;
 import io.waystation.controller.ControllerState;
 import io.waystation.controller.GroupRecord;
 import io.waystation.controller.TopologyChange;
@@ -19,6 +18,7 @@ import io.waystation.management.core.rpc.NodeCall;
 import io.waystation.management.lifecycle.topology.TopologyPlan.Kind;
 import io.waystation.management.lifecycle.topology.TopologyPlan.Step;
 import io.waystation.spi.NodeId;
+import io.waystation.spi.settings.ValueType;
 import io.waystation.spi.text.Text;
 
 import java.util.ArrayList;

@@ -26,7 +26,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 
 /**
  * Plans three broker groups with masters on different nodes, and the topics that they share. Not
@@ -90,7 +89,6 @@ final class SpreadPlan {
             masters.add(members.getFirst());
         }
     }
-
 
     TopicPlacement placement() {
         return placement;

@@ -22,7 +22,9 @@ public record TopologyPlan(List<Step> steps, List<Text> obstacles) {
         LISTEN("Node %s in zone %s listens on port %s."),
         REOPEN("The replicas of %s reopen one after another, and their clients reconnect."),
         ADD_TOPIC("Add topic %s to %s."),
-        ADOPT_TOPICS("The automatically created topics %s spread to %s, unless it is weaker than another group."),
+        ADOPT_TOPICS(
+                "The automatically created topics %s spread to %s, unless it is weaker than another"
+                        + " group."),
         SKIP_TOPIC(
                 "Skip topic %s: it is ordered or linked to JMS, or its permissions differ between"
                         + " groups."),

@@ -1,16 +1,15 @@
 package io.waystation.management.messaging.onboarding;
 
-import java.util.Map;
-import java.util.Set;
-import java.util.LinkedHashSet;
-import java.util.function.Predicate;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.cluster.plugin.NodePort;
 
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /** Derives the addresses that each client library needs from those of the name servers. */
 final class ClientEndpoints {
@@ -23,7 +22,10 @@ final class ClientEndpoints {
      * @param nodes an address of each node, by id, in the same network as {@code nameServers}
      */
     static String of(
-            Application.Client client, String nameServers, Map<String, String> nodes, Supplier<List<NodePort>> ports) {
+            Application.Client client,
+            String nameServers,
+            Map<String, String> nodes,
+            Supplier<List<NodePort>> ports) {
         return switch (client) {
             case ROCKETMQ -> nameServers;
             case JMS, SOFAMQ -> nameServers.replace(';', ',');
@@ -65,7 +67,8 @@ final class ClientEndpoints {
      * The name servers serve each protocol. A port's own address is no help, because it may be a
      * wildcard. A host that is no node's, such as a load balancer, gets the ports of all nodes.
      */
-    private static List<String> served(String protocol, String nameServers, Map<String, String> nodes, List<NodePort> ports) {
+    private static List<String> served(
+            String protocol, String nameServers, Map<String, String> nodes, List<NodePort> ports) {
         Set<String> endpoints = new LinkedHashSet<>();
         for (String server : nameServers.split(";", -1)) {
             String host = server.substring(0, server.lastIndexOf(':'));

@@ -1,12 +1,12 @@
 package io.waystation.management.messaging.onboarding;
 
-import io.waystation.management.core.feature.LocalNode;
 import io.waystation.internal.tls.TlsPolicy;
 import io.waystation.internal.tls.TlsStatus;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.cluster.plugin.Plugins;
 import io.waystation.management.cluster.settings.ExternalNameServers;
 import io.waystation.management.core.connect.Cluster;
+import io.waystation.management.core.feature.LocalNode;
 import io.waystation.management.core.state.KeyValueCache;
 import io.waystation.management.security.certificate.CertificateMode;
 import io.waystation.management.security.certificate.StoredCertificates;
@@ -23,15 +23,16 @@ public final class ExamplePrograms {
     private final TlsActions tls;
     private final KeyValueCache store;
     private final ExternalNameServers externalNameServers;
-private final LocalNode self;
+    private final LocalNode self;
 
     public ExamplePrograms(
             Cluster cluster,
             Plugins plugins,
             TlsActions tls,
             KeyValueCache store,
-            ExternalNameServers externalNameServers, LocalNode self) {
-this.self = self;
+            ExternalNameServers externalNameServers,
+            LocalNode self) {
+        this.self = self;
         this.externalNameServers = externalNameServers;
         this.cluster = cluster;
         this.plugins = plugins;
@@ -52,7 +53,8 @@ this.self = self;
                     "The cluster requires client certificates, which RocketMQ's gRPC client for"
                             + " Java cannot present");
         }
-        String endpoints = ClientEndpoints.of(client, cluster.nameServers(), self.addresses(), plugins::ports);
+        String endpoints =
+                ClientEndpoints.of(client, cluster.nameServers(), self.addresses(), plugins::ports);
         Map<String, String> external = externalNameServers.byNode();
         String note = "";
         if (!external.isEmpty()) {
@@ -61,7 +63,9 @@ this.self = self;
                             + " Inside the nodes' network, connect to "
                             + endpoints
                             + " instead.\n";
-            endpoints = ClientEndpoints.of(client, ExternalNameServers.join(external), external, plugins::ports);
+            endpoints =
+                    ClientEndpoints.of(
+                            client, ExternalNameServers.join(external), external, plugins::ports);
         }
         String code =
                 new ProgramTemplate(client)

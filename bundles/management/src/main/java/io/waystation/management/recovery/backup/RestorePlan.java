@@ -1,7 +1,7 @@
 package io.waystation.management.recovery.backup;
 
-import io.waystation.spi.text.Text;
 import io.waystation.internal.store.StoredBackup;
+import io.waystation.spi.text.Text;
 
 import java.util.Map;
 
@@ -54,10 +54,16 @@ public record RestorePlan(
     private static Text obstacle(
             String group, Map<String, String> strategies, boolean isStandalone) {
         if (!isStandalone) {
-            return Text.of("RESTORE_NOT_STANDALONE", "a cluster is restored as a whole: use 'waystation cluster restore'");
+            return Text.of(
+                    "RESTORE_NOT_STANDALONE",
+                    "a cluster is restored as a whole: use 'waystation cluster restore'");
         }
         if (!strategies.containsKey(group)) {
-            return Text.of("RESTORE_OTHER_GROUP", "the backup is of group {0}, and this node has {1}", group, String.join(", ", strategies.keySet()));
+            return Text.of(
+                    "RESTORE_OTHER_GROUP",
+                    "the backup is of group {0}, and this node has {1}",
+                    group,
+                    String.join(", ", strategies.keySet()));
         }
         return Text.EMPTY;
     }

@@ -3,15 +3,21 @@ package io.waystation.management.messaging.onboarding;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.waystation.management.cluster.plugin.NodePort;
+
+import org.junit.jupiter.api.Test;
+
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.Test;
 
 final class ClientEndpointsTest {
     private static final Map<String, String> NODES = Map.of("n1", "mq1:7000", "n2", "mq10:7000");
 
     private static String openWire(String nameServers) {
-        return ClientEndpoints.of(Application.Client.OPENWIRE, nameServers, NODES, () -> List.of(port("n1", 61616), port("n2", 61617)));
+        return ClientEndpoints.of(
+                Application.Client.OPENWIRE,
+                nameServers,
+                NODES,
+                () -> List.of(port("n1", 61616), port("n2", 61617)));
     }
 
     private static NodePort port(String node, int port) {

@@ -1,6 +1,5 @@
 package io.waystation.webapp.ui.lifecycle.resilience;
 
-import io.waystation.management.lifecycle.resilience.RepairPlan;
 import com.vaadin.flow.component.AttachEvent;
 import com.vaadin.flow.component.DetachEvent;
 import com.vaadin.flow.component.UI;
@@ -10,6 +9,7 @@ import com.vaadin.flow.component.orderedlayout.HorizontalLayout;
 
 import io.waystation.management.ManagementException;
 import io.waystation.management.lifecycle.resilience.Finding;
+import io.waystation.management.lifecycle.resilience.RepairPlan;
 import io.waystation.management.lifecycle.resilience.Resilience;
 import io.waystation.management.lifecycle.resilience.ResilienceReport;
 import io.waystation.management.lifecycle.topology.ClusterSpread;
@@ -95,7 +95,8 @@ public final class ResiliencePanel extends HorizontalLayout {
         try {
             while (isActive.get()) {
                 ResilienceReport result = operator.feature(Resilience.class).check();
-                boolean mayRepair = operator.may(Resilience.REPAIR_CLUSTER) && isRepairable(operator, result);
+                boolean mayRepair =
+                        operator.may(Resilience.REPAIR_CLUSTER) && isRepairable(operator, result);
                 boolean maySpread = operator.may(ClusterSpread.SPREAD_CLUSTER);
                 Future<?> _ = ui.access(() -> show(result, mayRepair, maySpread));
                 LockSupport.parkNanos(POLL_INTERVAL.toNanos());
@@ -112,7 +113,11 @@ public final class ResiliencePanel extends HorizontalLayout {
         boolean concernsLayout =
                 result.findings().stream()
                         .map(Finding::kind)
-                        .anyMatch(kind -> kind != Finding.Kind.SINGLE_ZONE && !kind.concernsAccess() && !kind.concernsClients() && !kind.concernsDisasters());
+                        .anyMatch(kind ->
+                                kind != Finding.Kind.SINGLE_ZONE
+                                        && !kind.concernsAccess()
+                                        && !kind.concernsClients()
+                                        && !kind.concernsDisasters());
         if (!concernsLayout) {
             return false;
         }

@@ -1,6 +1,5 @@
 package io.waystation.webapp.ui.lifecycle.topology;
 
-import io.waystation.webapp.ui.WholeNumberField;
 import com.vaadin.flow.component.Component;
 import com.vaadin.flow.component.HasLabel;
 import com.vaadin.flow.component.checkbox.Checkbox;
@@ -21,6 +20,7 @@ import io.waystation.management.lifecycle.topology.TopologyReport.NodeEntry;
 import io.waystation.webapp.ui.ConsoleView;
 import io.waystation.webapp.ui.Form;
 import io.waystation.webapp.ui.PlanForm;
+import io.waystation.webapp.ui.WholeNumberField;
 import io.waystation.webapp.ui.lifecycle.setup.JoinTokenPanel;
 
 import java.util.List;

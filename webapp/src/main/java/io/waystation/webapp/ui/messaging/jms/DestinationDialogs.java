@@ -162,7 +162,8 @@ record DestinationDialogs(ConsoleView view) {
     void move(JmsDestination queue) {
         TextField target = Inputs.text(view, "target");
         transfer(
-                new Form(view, queue.name()).require(target), "button.jms-move",
+                new Form(view, queue.name()).require(target),
+                "button.jms-move",
                 queue,
                 (jms, selector) -> jms.move(queue.name(), target.getValue().strip(), selector),
                 target);

@@ -1,12 +1,12 @@
 package io.waystation.webapp.ui.messaging.jms;
 
-import io.waystation.webapp.ui.Formats;
 import com.vaadin.flow.component.grid.GridVariant;
 
 import io.waystation.management.messaging.jms.JmsManagement;
 import io.waystation.management.messaging.jms.JmsPolicies;
 import io.waystation.management.messaging.jms.JmsPolicy;
 import io.waystation.webapp.ui.ConsoleView;
+import io.waystation.webapp.ui.Formats;
 import io.waystation.webapp.ui.RowActions;
 
 import java.util.List;
@@ -63,7 +63,10 @@ final class PolicyTable extends JmsTable<JmsPolicy> {
         return policy.settings().isEmpty()
                 ? view.getTranslation("jms.source.default")
                 : policy.settings().entrySet().stream()
-                        .map(each -> each.getKey() + "=" + Formats.setting(each.getKey(), each.getValue()))
+                        .map(each ->
+                                each.getKey()
+                                        + "="
+                                        + Formats.setting(each.getKey(), each.getValue()))
                         .collect(Collectors.joining(", "));
     }
 

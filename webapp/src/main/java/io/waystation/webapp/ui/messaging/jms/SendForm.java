@@ -1,6 +1,5 @@
 package io.waystation.webapp.ui.messaging.jms;
 
-import io.waystation.webapp.ui.WholeNumberField;
 import com.vaadin.flow.component.formlayout.FormLayout;
 import com.vaadin.flow.component.textfield.IntegerField;
 import com.vaadin.flow.component.textfield.TextArea;
@@ -11,6 +10,7 @@ import io.waystation.management.messaging.jms.JmsDraft;
 import io.waystation.management.messaging.jms.JmsManagement;
 import io.waystation.webapp.ui.ConsoleView;
 import io.waystation.webapp.ui.Form;
+import io.waystation.webapp.ui.WholeNumberField;
 
 import java.util.LinkedHashMap;
 import java.util.Map;

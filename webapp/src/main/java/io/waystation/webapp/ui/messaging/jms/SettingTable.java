@@ -1,9 +1,9 @@
 package io.waystation.webapp.ui.messaging.jms;
 
-import io.waystation.webapp.ui.Formats;
 import io.waystation.management.messaging.jms.EffectiveSetting;
 import io.waystation.management.messaging.jms.JmsPolicy;
 import io.waystation.webapp.ui.ConsoleView;
+import io.waystation.webapp.ui.Formats;
 
 /** The effective settings of one JMS destination, and where each value comes from. */
 final class SettingTable extends JmsTable<EffectiveSetting> {

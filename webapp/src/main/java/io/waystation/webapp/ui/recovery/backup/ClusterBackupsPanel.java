@@ -1,6 +1,5 @@
 package io.waystation.webapp.ui.recovery.backup;
 
-import java.util.concurrent.TimeUnit;
 import com.vaadin.flow.component.Component;
 import com.vaadin.flow.component.html.H3;
 import com.vaadin.flow.component.html.Paragraph;
@@ -18,6 +17,8 @@ import io.waystation.webapp.ui.ErrorMessages;
 import io.waystation.webapp.ui.Formats;
 import io.waystation.webapp.ui.Rows;
 import io.waystation.webapp.ui.Status;
+
+import java.util.concurrent.TimeUnit;
 
 /** Shows the cluster's backup schedule, each group's newest backup and the history. */
 final class ClusterBackupsPanel extends VerticalLayout {
@@ -151,7 +152,9 @@ final class ClusterBackupsPanel extends VerticalLayout {
                                 schedule.timeOfDay().isEmpty()
                                         ? "schedule.next"
                                         : "schedule.nextAt",
-                                Formats.duration(TimeUnit.MINUTES.toMillis(schedule.intervalMinutes())), Formats.time(nextMs),
+                                Formats.duration(
+                                        TimeUnit.MINUTES.toMillis(schedule.intervalMinutes())),
+                                Formats.time(nextMs),
                                 schedule.timeOfDay(),
                                 schedule.timeZone()));
     }

@@ -1,6 +1,5 @@
 package io.waystation.webapp.ui.recovery.backup;
 
-import io.waystation.webapp.ui.WholeNumberField;
 import com.vaadin.flow.component.checkbox.Checkbox;
 import com.vaadin.flow.component.html.Paragraph;
 import com.vaadin.flow.component.textfield.Autocomplete;
@@ -14,6 +13,7 @@ import io.waystation.management.recovery.backup.cluster.ClusterBackups;
 import io.waystation.webapp.ui.ConsoleView;
 import io.waystation.webapp.ui.Form;
 import io.waystation.webapp.ui.Formats;
+import io.waystation.webapp.ui.WholeNumberField;
 
 import org.jspecify.annotations.Nullable;
 

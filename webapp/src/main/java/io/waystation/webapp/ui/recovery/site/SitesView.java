@@ -39,7 +39,7 @@ public final class SitesView extends LiveView<SitesView.Snapshot> {
     private final Rows<Sites.Link> links = new Rows<>(Sites.Link::group);
     private final LinkSettingsPanel settings = new LinkSettingsPanel();
     private final transient List<Offer> offers = new ArrayList<>();
-private transient List<Sites.SiteNode> nodes = List.of();
+    private transient List<Sites.SiteNode> nodes = List.of();
 
     /** What the page displays. */
     public record Snapshot(
@@ -101,10 +101,18 @@ private transient List<Sites.SiteNode> nodes = List.of();
         Predicate<Sites.Link> maySwitch = SiteProcedures::maySwitchOver;
         Predicate<Sites.Link> mayFail = link -> SiteProcedures.mayFailOver(link, nodes);
         addToBar(
-                offer(Sites.SWITCH_OVER, "switchover", forAny(maySwitch), () -> forAll().switchOver()),
+                offer(
+                        Sites.SWITCH_OVER,
+                        "switchover",
+                        forAny(maySwitch),
+                        () -> forAll().switchOver()),
                 offer(Sites.FAIL_OVER, "failover", forAny(mayFail), () -> forAll().failOver()));
         new RowActions<Sites.Link>(this)
-                .addToMenu(Sites.SWITCH_OVER, "switchover", maySwitch, link -> forOne(link).switchOver())
+                .addToMenu(
+                        Sites.SWITCH_OVER,
+                        "switchover",
+                        maySwitch,
+                        link -> forOne(link).switchOver())
                 .addToMenu(Sites.FAIL_OVER, "failover", mayFail, link -> forOne(link).failOver())
                 .addToMenu(Sites.RESEED_MIRROR, "reseed", link -> forOne(link).reseed())
                 .addToMenu(
@@ -186,8 +194,8 @@ private transient List<Sites.SiteNode> nodes = List.of();
     @Override
     public void show(Snapshot snapshot) {
         SiteOverview overview = snapshot.overview;
-nodes = snapshot.nodes;
-links.show(snapshot.links);
+        nodes = snapshot.nodes;
+        links.show(snapshot.links);
         summary.setText(
                 getTranslation(
                         "sites.summary." + overview.state(),
@@ -199,7 +207,7 @@ links.show(snapshot.links);
         pairing.show(snapshot.pairing, isOutage(snapshot));
         differences.show(snapshot.differences, operator().may(SiteChanges.CONFIRM_SITE_CA));
         picture.show(Diagram.ofSites(overview.site(), snapshot.nodes, snapshot.links));
-        
+
         grid.setVisible(overview.state() == State.PAIRED);
         settings.show(overview);
     }
