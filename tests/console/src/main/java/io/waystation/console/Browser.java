@@ -68,20 +68,6 @@ final class Browser implements AutoCloseable {
                 })).observe(document, {childList: true, subtree: true, characterData: true});
             """;
 
-    /**
-     * A script that turns each click on a button into a double-click, so that every test shows that
-     * its actions run once.
-     */
-    private static final String DOUBLE_CLICK =
-            """
-            addEventListener('click', click => {
-              if (click.isTrusted) {
-                click.target.closest('vaadin-button, .row-action')
-                    ?.dispatchEvent(new MouseEvent('click', {detail: 2}));
-              }
-            });
-            """;
-
     private static final String MENU_ENTRY =
             """
             return [...document.querySelectorAll('vaadin-side-nav-item')]
@@ -118,7 +104,7 @@ final class Browser implements AutoCloseable {
 
         ChromeDriver driver = Chromium.start(language, more);
         driver.manage().timeouts().scriptTimeout(TIMEOUT);
-        Chromium.configureTab(driver, ZONE, RECORD_NOTIFICATIONS + DOUBLE_CLICK);
+        Chromium.configureTab(driver, ZONE, RECORD_NOTIFICATIONS);
         return new Browser(driver, root);
     }
 
@@ -178,7 +164,7 @@ final class Browser implements AutoCloseable {
     /** Opens another tab in the same session and switches to it. */
     void openTab() {
         driver.switchTo().newWindow(WindowType.TAB);
-        Chromium.configureTab(driver, ZONE, RECORD_NOTIFICATIONS + DOUBLE_CLICK);
+        Chromium.configureTab(driver, ZONE, RECORD_NOTIFICATIONS);
     }
 
     /** Switches to the first tab. */

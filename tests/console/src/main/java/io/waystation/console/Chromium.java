@@ -22,6 +22,20 @@ final class Chromium {
     private static final Path CHROMIUM = Path.of("/usr/bin/chromium");
     private static final Path DRIVER = Path.of("/usr/bin/chromedriver");
 
+    /**
+     * A script that turns each click on a button into a double-click, so that every test shows that
+     * its actions run once.
+     */
+    private static final String DOUBLE_CLICK =
+            """
+            addEventListener('click', click => {
+              if (click.isTrusted) {
+                click.target.closest('vaadin-button, .row-action')
+                    ?.dispatchEvent(new MouseEvent('click', {detail: 2}));
+              }
+            });
+            """;
+
     private Chromium() {}
 
     static void assumeInstalled() {
@@ -63,7 +77,8 @@ final class Chromium {
 
     static void configureTab(ChromeDriver driver, ZoneId zone, String startupScript) {
         driver.executeCdpCommand(
-                "Page.addScriptToEvaluateOnNewDocument", Map.of("source", startupScript));
+                "Page.addScriptToEvaluateOnNewDocument",
+                Map.of("source", DOUBLE_CLICK + startupScript));
         driver.executeCdpCommand(
                 "Emulation.setTimezoneOverride", Map.of("timezoneId", zone.getId()));
         setHeight(driver, HEIGHT);

@@ -21,7 +21,7 @@ import java.util.function.Consumer;
 
 /**
  * Tests that the console acts once, keeps a dialog's input after an error, and offers only what can
- * work. {@link Browser} turns every click into a double-click.
+ * work. {@link Chromium} turns every click into a double-click.
  */
 @Tag("full")
 @Tag("console-cluster")

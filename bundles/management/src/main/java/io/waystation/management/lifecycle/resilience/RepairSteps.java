@@ -100,7 +100,7 @@ record RepairSteps(LayoutReader reader, ClusterConfiguration configuration, Node
         }
         if (repair.needsZoneChoice() && belowMinZones.isEmpty()) {
             return Text.of(
-                    "REPAIR_ZONE_CHOICE",
+                    "REPAIR_ZONES_UNDECIDED",
                     "The replicas are in two zones. Choose what the surviving zone does with"
                         + " belowMinZones (--below-min-zones): 'degrade' keeps writing, 'refuse'"
                         + " waits for the other zone.");
