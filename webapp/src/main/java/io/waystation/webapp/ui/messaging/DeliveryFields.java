@@ -7,6 +7,7 @@ import com.vaadin.flow.component.textfield.TextField;
 
 import io.waystation.management.messaging.DeliverySettings;
 import io.waystation.webapp.ui.Form;
+import io.waystation.webapp.ui.WholeNumberField;
 
 /** The fields that the forms for creating and editing a consumer group share. */
 final class DeliveryFields {
@@ -15,7 +16,7 @@ final class DeliveryFields {
     private final Checkbox ordered;
 
     DeliveryFields(Component view, DeliverySettings initial) {
-        retries = new IntegerField(view.getTranslation("groups.retries"));
+        retries = new WholeNumberField(view.getTranslation("groups.retries"));
         retries.setId("group-retries");
         retries.setHelperText(view.getTranslation("groups.retriesHelp"));
         retries.setValue(initial.retriesMax());

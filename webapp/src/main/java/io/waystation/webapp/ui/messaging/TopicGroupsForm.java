@@ -4,6 +4,7 @@ import io.waystation.management.messaging.TopicHost;
 import io.waystation.management.messaging.TopicMove;
 import io.waystation.management.messaging.Topics;
 import io.waystation.webapp.ui.ConsoleView;
+import io.waystation.webapp.ui.ErrorMessages;
 import io.waystation.webapp.ui.Form;
 
 import java.util.List;
@@ -50,7 +51,7 @@ record TopicGroupsForm(ConsoleView view, String topic) {
                         view.getTranslation(
                                 "topics.move." + (move.isPossible() ? move.kind() : "WAIT"),
                                 move.group(),
-                                move.obstacle()))
+                                ErrorMessages.translate(move.obstacle())))
                 .collect(Collectors.joining(" "));
     }
 }

@@ -16,6 +16,7 @@ import com.vaadin.flow.component.textfield.TextField;
 import io.waystation.management.security.directory.DirectorySettings;
 import io.waystation.management.security.directory.DirectorySettings.Kind;
 import io.waystation.webapp.ui.Panel;
+import io.waystation.webapp.ui.WholeNumberField;
 
 import java.util.List;
 import java.util.Objects;
@@ -26,7 +27,7 @@ final class LdapFields extends Div {
 
     private final Checkbox enabled = field(new Checkbox(), "enabled");
     private final Select<Kind> kind = field(new Select<>(), "kind");
-    private final IntegerField timeout = field(new IntegerField(), "timeout");
+    private final IntegerField timeout = field(new WholeNumberField(), "timeout");
     private final TextArea servers = withHelp(new TextArea(), "servers");
     private final TextArea ca = withHelp(new TextArea(), "ca");
     private final TextField bindDn = withHelp(new TextField(), "bind-dn");

@@ -17,6 +17,7 @@ import io.waystation.management.security.syslog.SyslogSettings;
 import io.waystation.webapp.ui.ConsoleView;
 import io.waystation.webapp.ui.Form;
 import io.waystation.webapp.ui.TestReportList;
+import io.waystation.webapp.ui.WholeNumberField;
 
 import java.util.Objects;
 
@@ -27,7 +28,7 @@ final class SyslogForm {
     private final ConsoleView view;
     private final Checkbox enabled = new Checkbox();
     private final TextField host = new TextField();
-    private final IntegerField port = new IntegerField();
+    private final IntegerField port = new WholeNumberField();
     private final Select<SyslogFraming> framing = new Select<>();
     private final TextField serverName = new TextField();
     private final TextArea authorities = pemField();

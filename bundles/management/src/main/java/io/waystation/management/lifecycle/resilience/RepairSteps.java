@@ -7,6 +7,7 @@ import io.waystation.management.cluster.Polling;
 import io.waystation.management.cluster.config.ClusterConfiguration;
 import io.waystation.management.core.connect.GroupReader;
 import io.waystation.spi.replication.GroupOptions.BelowMinimum;
+import io.waystation.spi.text.Text;
 
 import java.util.List;
 import java.util.Locale;
@@ -89,19 +90,21 @@ record RepairSteps(LayoutReader reader, ClusterConfiguration configuration, Node
                 "");
     }
 
-    private String obstacle(Repair repair, String belowMinZones) {
+    private Text obstacle(Repair repair, String belowMinZones) {
         List<String> unreachable = repair.current().ids(node -> !node.isReachable());
         if (!unreachable.isEmpty()) {
-            return Finding.Kind.NODE_UNREACHABLE.of("", unreachable).message();
+            return Finding.Kind.NODE_UNREACHABLE.of("", unreachable).text();
         }
         if (repair.current().nodes().size() == 1) {
-            return Finding.Kind.STANDALONE.of("", List.of()).message();
+            return Finding.Kind.STANDALONE.of("", List.of()).text();
         }
         if (repair.needsZoneChoice() && belowMinZones.isEmpty()) {
-            return "The replicas are in two zones. Choose what the surviving zone does with"
-                    + " belowMinZones (--below-min-zones): 'degrade' keeps writing, 'refuse'"
-                    + " waits for the other zone.";
+            return Text.of(
+                    "REPAIR_ZONES_UNDECIDED",
+                    "The replicas are in two zones. Choose what the surviving zone does with"
+                        + " belowMinZones (--below-min-zones): 'degrade' keeps writing, 'refuse'"
+                        + " waits for the other zone.");
         }
-        return "";
+        return Text.EMPTY;
     }
 }

@@ -18,6 +18,7 @@ import io.waystation.management.core.rpc.NodeCall;
 import io.waystation.management.lifecycle.topology.TopologyPlan.Kind;
 import io.waystation.management.lifecycle.topology.TopologyPlan.Step;
 import io.waystation.spi.NodeId;
+import io.waystation.spi.settings.ValueType;
 import io.waystation.spi.text.Text;
 
 import java.util.ArrayList;
@@ -206,6 +207,11 @@ public final class NodeLifecycle {
         List<Text> obstacles = new ArrayList<>(access.unreachable(List.of(node.id())));
         if (!profile.zone().equals(node.zone())) {
             steps.add(Kind.SET.with("node.zone", profile.zone()));
+            try {
+                Object _ = new ValueType.Name().parse(profile.zone());
+            } catch (IllegalArgumentException e) {
+                return new TopologyPlan(List.of(), List.of(Rejection.ZONE_NAME.text()));
+            }
         }
         if (!Set.copyOf(roles).equals(Set.copyOf(node.roles()))) {
             steps.add(Kind.SET.with("node.roles", String.join(",", roles)));

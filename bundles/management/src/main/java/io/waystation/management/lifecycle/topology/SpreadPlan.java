@@ -26,7 +26,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 
 /**
  * Plans three broker groups with masters on different nodes, and the topics that they share. Not
@@ -84,23 +83,11 @@ final class SpreadPlan {
                                     Comparator.comparingInt(
                                             node -> Collections.frequency(masters, node)))
                             .toList();
-            String name = unusedName();
+            String name = GroupPlacement.freeName(state, created.keySet());
             created.put(name, members);
             targets.add(name);
             masters.add(members.getFirst());
         }
-    }
-
-    private String unusedName() {
-        return IntStream.iterate(existing.size() + 1, number -> number + 1)
-                .mapToObj(number -> new GroupName("g" + number))
-                .filter(name ->
-                        state.group(name) == null
-                                && !state.topology().deletedGroups().contains(name))
-                .map(GroupName::value)
-                .filter(name -> !created.containsKey(name))
-                .findFirst()
-                .orElseThrow();
     }
 
     TopicPlacement placement() {

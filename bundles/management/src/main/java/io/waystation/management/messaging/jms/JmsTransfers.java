@@ -1,5 +1,7 @@
 package io.waystation.management.messaging.jms;
 
+import io.waystation.management.ManagementException;
+import io.waystation.management.ManagementException.Reason;
 import static io.waystation.management.messaging.jms.JmsCalls.request;
 import static io.waystation.management.messaging.jms.JmsCalls.validName;
 import static io.waystation.management.messaging.jms.JmsCalls.withArguments;
@@ -113,8 +115,17 @@ public final class JmsTransfers {
                                         JmsCommand.MOVE,
                                         withArguments(
                                                 request(DestinationKind.QUEUE, queue),
-                                                Map.of("target", validName(target))),
+                                                Map.of("target", existingTarget(target))),
                                         selector));
+    }
+
+    private String existingTarget(String queue) {
+        try {
+            broker.call(JmsCommand.LIST_DESTINATIONS, request(DestinationKind.QUEUE, queue));
+            return queue;
+        } catch (ManagementException e) {
+            throw e.reason() == Reason.FAILED ? e : e.at("target");
+        }
     }
 
     /** Moves the matching messages of a dead-letter queue back to their original destinations. */

@@ -6,6 +6,7 @@ import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.cluster.plugin.Plugins;
 import io.waystation.management.cluster.settings.ExternalNameServers;
 import io.waystation.management.core.connect.Cluster;
+import io.waystation.management.core.feature.LocalNode;
 import io.waystation.management.core.state.KeyValueCache;
 import io.waystation.management.security.certificate.CertificateMode;
 import io.waystation.management.security.certificate.StoredCertificates;
@@ -22,13 +23,16 @@ public final class ExamplePrograms {
     private final TlsActions tls;
     private final KeyValueCache store;
     private final ExternalNameServers externalNameServers;
+    private final LocalNode self;
 
     public ExamplePrograms(
             Cluster cluster,
             Plugins plugins,
             TlsActions tls,
             KeyValueCache store,
-            ExternalNameServers externalNameServers) {
+            ExternalNameServers externalNameServers,
+            LocalNode self) {
+        this.self = self;
         this.externalNameServers = externalNameServers;
         this.cluster = cluster;
         this.plugins = plugins;
@@ -49,8 +53,9 @@ public final class ExamplePrograms {
                     "The cluster requires client certificates, which RocketMQ's gRPC client for"
                             + " Java cannot present");
         }
-        String endpoints = ClientEndpoints.of(client, cluster.nameServers(), plugins::ports);
-        String external = externalNameServers.find();
+        String endpoints =
+                ClientEndpoints.of(client, cluster.nameServers(), self.addresses(), plugins::ports);
+        Map<String, String> external = externalNameServers.byNode();
         String note = "";
         if (!external.isEmpty()) {
             note =
@@ -58,7 +63,9 @@ public final class ExamplePrograms {
                             + " Inside the nodes' network, connect to "
                             + endpoints
                             + " instead.\n";
-            endpoints = ClientEndpoints.of(client, external, plugins::ports);
+            endpoints =
+                    ClientEndpoints.of(
+                            client, ExternalNameServers.join(external), external, plugins::ports);
         }
         String code =
                 new ProgramTemplate(client)

@@ -6,6 +6,7 @@ import io.waystation.management.messaging.jms.JmsManagement;
 import io.waystation.management.messaging.jms.JmsPolicies;
 import io.waystation.management.messaging.jms.JmsPolicy;
 import io.waystation.webapp.ui.ConsoleView;
+import io.waystation.webapp.ui.Formats;
 import io.waystation.webapp.ui.RowActions;
 
 import java.util.List;
@@ -62,7 +63,10 @@ final class PolicyTable extends JmsTable<JmsPolicy> {
         return policy.settings().isEmpty()
                 ? view.getTranslation("jms.source.default")
                 : policy.settings().entrySet().stream()
-                        .map(Object::toString)
+                        .map(each ->
+                                each.getKey()
+                                        + "="
+                                        + Formats.setting(each.getKey(), each.getValue()))
                         .collect(Collectors.joining(", "));
     }
 

@@ -25,14 +25,14 @@ record PurgeDialog(ConsoleView view, JmsDestination destination) {
         Checkbox permanent = DeletedDialog.permanentChoice(view);
         permanent.setValue(destination.temporary());
         permanent.setEnabled(!destination.temporary());
-        new Form(view, view.getTranslation("jms.purge", destination.name()))
-                .with(selector, permanent)
+        Form form = new Form(view, view.getTranslation("jms.purge", destination.name()));
+form.with(selector, permanent)
                 .open(
                         "button.jms-preview-purge",
-                        () -> confirm(selector.getValue(), permanent.getValue()));
+                        () -> confirm(form, selector.getValue(), permanent.getValue()));
     }
 
-    private void confirm(String selector, boolean isPermanent) {
+    private void confirm(Form form, String selector, boolean isPermanent) {
         JmsTransfers transfers = view.operator().feature(JmsManagement.class).transfers();
         var selection =
                 new JmsTransfers.Selection(
@@ -47,7 +47,7 @@ record PurgeDialog(ConsoleView view, JmsDestination destination) {
                         ? DeletedObject.Kind.JMS_QUEUE
                         : DeletedObject.Kind.JMS_TOPIC;
         AtomicLong count = new AtomicLong();
-        view.confirm(
+        form.ask(
                 "jms-purge",
                 view.getTranslation("jms.purge", destination.name()),
                 isPermanent

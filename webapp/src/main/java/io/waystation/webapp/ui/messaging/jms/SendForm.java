@@ -10,6 +10,7 @@ import io.waystation.management.messaging.jms.JmsDraft;
 import io.waystation.management.messaging.jms.JmsManagement;
 import io.waystation.webapp.ui.ConsoleView;
 import io.waystation.webapp.ui.Form;
+import io.waystation.webapp.ui.WholeNumberField;
 
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -37,7 +38,7 @@ final class SendForm {
         replyTo = Inputs.text(view, "replyTo");
         timeToLive = Inputs.text(view, "timeToLive");
         timeToLive.setValue("0");
-        priority = new IntegerField(view.getTranslation("jms.priority"));
+        priority = new WholeNumberField(view.getTranslation("jms.priority"));
         priority.setValue(PRIORITY_DEFAULT);
         properties = area("properties");
         properties.setHelperText(view.getTranslation("jms.propertiesHelp"));
