@@ -183,7 +183,9 @@ final class JmsConsoleTest {
         submit(onRow("jms-edit", "queue a-target"), "#deliveriesMax", "7");
         awaitAttribute("a-target", "deliveriesMax", 7);
         browser.picture("jms");
-        submit(onRow("jms-purge", "queue a-target"), "#selector", "JMSPriority = 4");
+        browser.click(onRow("jms-purge", "queue a-target"));
+        browser.type("#selector", "JMSPriority = 4");
+        browser.click("#submit");
         browser.click("#confirm");
         awaitAttribute("a-target", "depth", 0);
         browser.click(onRow("jms-delete", "queue a-target"));

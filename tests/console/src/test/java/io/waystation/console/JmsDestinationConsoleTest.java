@@ -147,7 +147,8 @@ final class JmsDestinationConsoleTest {
         submit("#messagesMax", "");
         browser.seeTextGone("#settings", "This destination");
         browser.click("#jms-purge");
-        submit("#selector", "JMSType = 'price'");
+        browser.type("#selector", "JMSType = 'price'");
+        browser.click("#submit");
         browser.click("#confirm");
         browser.seeText("#depth", "0");
         browser.click("#jms-delete");

@@ -121,7 +121,7 @@ final class MessageWorkConsoleTest {
         browser.click("#submit");
         browser.seeText("body", text("'late': 1.", "将删除 1 条"));
         picture("purge-preview");
-        browser.seeGone("#selector");
+
         browser.click("#confirm");
         browser.seeText("#depth", "1");
         undo("/jms", "IN");

@@ -7,8 +7,8 @@ import com.vaadin.flow.component.textfield.TextField;
 
 import io.waystation.management.core.connect.Topic;
 import io.waystation.management.messaging.MessageDraft;
-import io.waystation.management.messaging.browse.PropertyLines;
 import io.waystation.management.messaging.Topics;
+import io.waystation.management.messaging.browse.PropertyLines;
 import io.waystation.webapp.ui.ConsoleView;
 import io.waystation.webapp.ui.Form;
 import io.waystation.webapp.ui.WholeNumberField;

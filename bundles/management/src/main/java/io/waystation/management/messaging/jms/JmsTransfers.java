@@ -1,15 +1,14 @@
 package io.waystation.management.messaging.jms;
 
-import io.waystation.management.ManagementException;
-import io.waystation.management.ManagementException.Reason;
 import static io.waystation.management.messaging.jms.JmsCalls.request;
-import static io.waystation.management.messaging.jms.JmsCalls.validName;
 import static io.waystation.management.messaging.jms.JmsCalls.withArguments;
 import static io.waystation.management.messaging.jms.JmsManagement.MOVE_JMS_MESSAGES;
 import static io.waystation.management.messaging.jms.JmsManagement.PURGE_JMS_MESSAGES;
 import static io.waystation.management.messaging.jms.JmsManagement.change;
 
 import io.waystation.management.ActionContext;
+import io.waystation.management.ManagementException;
+import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.Resource;
 import io.waystation.wire.jms.JmsAddress;
 import io.waystation.wire.jms.JmsCommand;

@@ -26,7 +26,7 @@ record PurgeDialog(ConsoleView view, JmsDestination destination) {
         permanent.setValue(destination.temporary());
         permanent.setEnabled(!destination.temporary());
         Form form = new Form(view, view.getTranslation("jms.purge", destination.name()));
-form.with(selector, permanent)
+        form.with(selector, permanent)
                 .open(
                         "button.jms-preview-purge",
                         () -> confirm(form, selector.getValue(), permanent.getValue()));
@@ -56,10 +56,9 @@ form.with(selector, permanent)
                 () ->
                         view.inBackground(
                                 () -> count.set(transfers.purge(selection, isPermanent, true)),
-                                () -> {
-                                    view.showInfo(
-                                            view.getTranslation("jms.transferred", count.get()));
-                                    view.refresh();
-                                }));
+                                () ->
+                                        view.showInfo(
+                                                view.getTranslation(
+                                                        "jms.transferred", count.get()))));
     }
 }
