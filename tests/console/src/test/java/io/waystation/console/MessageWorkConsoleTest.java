@@ -3,9 +3,6 @@ package io.waystation.console;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-
 import io.waystation.client.ClientOptions;
 import io.waystation.client.Message;
 import io.waystation.client.Producer;
@@ -22,6 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 import javax.jms.JMSConsumer;
 import javax.jms.JMSContext;
@@ -119,7 +117,7 @@ final class MessageWorkConsoleTest {
         browser.type("#selector", "JMSType = 'late'");
         picture("purge-form");
         browser.click("#submit");
-        browser.seeText("body", text("'late': 1.", "将删除 1 条"));
+        browser.seeText("body", text("to delete: 1.", "将删除 1 条"));
         picture("purge-preview");
 
         browser.click("#confirm");
@@ -145,10 +143,17 @@ final class MessageWorkConsoleTest {
         picture("resend");
         browser.click("#submit");
         browser.seeGone("#send-properties");
-        List<JsonNode> both =
-                node.query("message", "find", "orders", "--key", "k").findValues("properties");
-        both.forEach(each -> ((ObjectNode) each).remove("UNIQ_KEY"));
-        assertEquals(List.of(both.getFirst(), both.getFirst()), both);
+        try (Waystation client = Waystation.connect(ClientOptions.of(node.nameServer()))) {
+            List<String> expected = List.of(" t ", "customer", " one\ntwo = 2 ");
+            assertEquals(
+                    List.of(expected, expected),
+                    client.admin().messagesByKey("orders", "k", 10).stream()
+                            .map(each ->
+                                    Stream.of("TAGS", "__SHARDINGKEY", "note")
+                                            .map(each.properties()::get)
+                                            .toList())
+                            .toList());
+        }
     }
 
     private void seeDeadLetter() {

@@ -62,7 +62,8 @@ class RequestCommandTest {
                     retention resume g --yes | POST /broker-groups/g/retention/resume {}
                     broker-group elect-unclean g --dry-run | GET /broker-groups/g/unclean-election?node=
                     jms purge q --yes --dry-run | GET /jms/queues/q/purge?selector=
-                    jms purge q --yes | POST /jms/queues/q/purge {"acceptLoss":true,"permanent":false,"selector":""}
+                    jms purge q --yes | POST /jms/queues/q/purge {"acceptLoss":true,"selector":""}
+                    jms purge q --yes --permanent | POST /jms/queues/q/purge {"acceptLoss":true,"permanent":true,"selector":""}
                     quarantine remove 7@a --yes | DELETE /quarantine/-?acceptLoss=true&name=7%40a
                     dr unpair --force | GET /dr/unpair?force=true
                     dr unpair --yes --dry-run | GET /dr/unpair?force=false

@@ -242,7 +242,11 @@ public final class JmsCommands extends CommandGroup {
     @Command(
             name = "purge",
             description = {"Deletes the messages that no consumer holds.", UndeleteCommand.HINT})
-    @Request(route = "POST /jms/{kinds}/{name}/purge", yes = "acceptLoss", columns = "messages")
+    @Request(
+            route = "POST /jms/{kinds}/{name}/purge",
+            yes = "acceptLoss",
+            unsent = "permanent",
+            columns = "messages")
     static final class Purge extends SelectorCommand {
         @Option(
                 names = "--permanent",
@@ -257,6 +261,11 @@ public final class JmsCommands extends CommandGroup {
                 names = "--dry-run",
                 description = "Shows what would be deleted, and changes nothing.")
         boolean isDryRun;
+
+        @Override
+        protected Map<String, ?> computedFields() {
+            return permanent && !isDryRun ? Map.of("permanent", true) : Map.of();
+        }
     }
 
     @Command(name = "move", description = "Moves messages to another queue.")
