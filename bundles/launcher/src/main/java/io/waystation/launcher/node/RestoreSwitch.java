@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.UUID;
 
 /**
  * Installs a {@link StagedRestore} once it is decided. It deletes no data: the replicas move to the
@@ -33,9 +34,11 @@ record RestoreSwitch(Home home) {
     private static final List<String> OUTDATED =
             List.of(PendingRestore.REQUEST, RestoredGroup.PENDING);
 
+    private static final String IDENTITY = "cluster.properties";
+
     /** The files that belong to the cluster that a restore replaces. */
     private static final List<String> OF_CLUSTER =
-            List.of("controller", "cluster.properties", "rejoining", "standalone-groups");
+            List.of("controller", IDENTITY, "rejoining", "standalone-groups");
 
     /** The marker of an offline restore that an earlier release did not complete. */
     private static final String INCOMPLETE = "restore.incomplete";
@@ -86,7 +89,7 @@ record RestoreSwitch(Home home) {
         }
     }
 
-    /** Returns the steps that remain, in order. */
+    /** Completes the staged files, and returns the steps that remain, in order. */
     List<Step> steps() throws IOException {
         StagedRestore staged = new StagedRestore(home.data());
         Path done = home.data().resolve("restore-installed");
@@ -103,6 +106,7 @@ record RestoreSwitch(Home home) {
                     Files.readString(staged.decided(), StandardCharsets.ISO_8859_1)
                             .replaceAll("[^\\w-]", "");
             LOG.info("Switching to the restored data; the current stores move to the quarantine");
+            stageNewId(staged);
             retire(staged, home.data().resolve(ARCHIVE + id), steps);
             steps.add(() -> DurableFiles.replace(retired, ""));
         }
@@ -116,6 +120,24 @@ record RestoreSwitch(Home home) {
         steps.add(() -> DurableFiles.move(staged.directory(), done));
         steps.add(() -> Directories.delete(done));
         return steps;
+    }
+
+    /**
+     * Gives a standalone node a new id, like any restored cluster, so that its later backups start
+     * a new series and do not displace the earlier ones. It keeps its feature level.
+     */
+    private void stageNewId(StagedRestore staged) throws IOException {
+        Path current = home.data().resolve(IDENTITY);
+        if (Files.exists(current)
+                && Files.notExists(staged.content().resolve(StagedRestore.NEW_NODE))) {
+            String renewed =
+                    Files.readString(current, StandardCharsets.ISO_8859_1)
+                            .replaceAll(
+                                    "(?m)^(clusterId|confirmedId)=.*", "$1=" + UUID.randomUUID());
+            DurableFiles.replace(
+                    staged.content().resolve(IDENTITY),
+                    renewed.getBytes(StandardCharsets.ISO_8859_1));
+        }
     }
 
     private void retire(StagedRestore staged, Path archive, List<Step> steps) {

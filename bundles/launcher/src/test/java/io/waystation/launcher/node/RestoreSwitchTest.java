@@ -1,6 +1,7 @@
 package io.waystation.launcher.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 
 import io.waystation.internal.store.StagedRestore;
 import io.waystation.launcher.home.Home;
@@ -87,6 +88,30 @@ final class RestoreSwitchTest {
         assertEquals("offline g1", files(home).get("groups/g1/log"));
         assertEquals("old g1", files(home).get("groups/g1.restored-2/log"));
         assertEquals("old gone", files(home).get("groups/gone/log"));
+    }
+
+    @Test
+    void aStandaloneNodeGetsANewIdAndKeepsItsLevelAfterACrashAtAnyStep() throws IOException {
+        String former = "featureLevel=6\nclusterId=former\nconfirmedId=former\n";
+        for (int completed = 0; ; completed++) {
+            Home home = prepare("standalone-" + completed);
+            StagedRestore staged = new StagedRestore(home.data());
+            Files.delete(staged.content().resolve(StagedRestore.NEW_NODE));
+            Files.writeString(home.data().resolve("cluster.properties"), former);
+            Files.writeString(staged.decided(), "abc");
+            List<RestoreSwitch.Step> steps = new RestoreSwitch(home).steps();
+            for (RestoreSwitch.Step step : steps.subList(0, completed)) {
+                step.run();
+            }
+            new RestoreSwitch(home).runIfDecided();
+            assertLinesMatch(
+                    List.of("featureLevel=6", "clusterId=[\\w-]{36}", "confirmedId=[\\w-]{36}"),
+                    Files.readAllLines(home.data().resolve("cluster.properties")));
+            assertEquals(former, files(home).get("replaced-abc/cluster.properties"));
+            if (completed == steps.size()) {
+                return;
+            }
+        }
     }
 
     private Home prepare(String name) throws IOException {

@@ -245,7 +245,7 @@ final class RestorePlanner {
     private void checkBackup() {
         List<String> groups = groupNames();
         notes.addAll(choice.backup().warnings());
-        if (!node.isStandalone() && !AvailableBackup.isNodeBackup(choice.backup().id())) {
+        if (!AvailableBackup.isNodeBackup(choice.backup().id())) {
             notes.add(
                     Text.of(
                             "RESTORE_NEW_CLUSTER_ID",
