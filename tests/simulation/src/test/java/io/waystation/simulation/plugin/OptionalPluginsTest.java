@@ -14,12 +14,16 @@ import io.waystation.management.core.rpc.NodeCalls;
 import io.waystation.management.core.state.KeyValueCache;
 import io.waystation.simulation.embedded.ApiPort;
 import io.waystation.simulation.embedded.EmbeddedCluster.Shape;
+import io.waystation.simulation.restore.Restores;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -56,6 +60,22 @@ final class OptionalPluginsTest extends PluginCluster {
         restart(2);
         cluster.await("the deletion of the jar", () -> Files.notExists(copy(2, sha256)));
         assertEquals(List.of(), plugins(2).installed().list());
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"STANDALONE", "LISTED"})
+    void aRestoreInstallsAPluginThatWasRemovedSinceTheBackup(Shape shape) throws Exception {
+        startAtLatestLevel(shape, 1);
+        cluster.admin().put(OPTIONAL, Map.of());
+        Map<String, Object> request =
+                new HashMap<>(Restores.backUpNode(cluster, directory.resolve("backup")));
+        request.put("keepAccounts", false);
+        cluster.admin().delete(INSTALLED);
+
+        assertContains("installs the optional plugin " + NAME, Restores.start(cluster, request));
+        Restores.complete(cluster);
+
+        awaitVersions(ACTIVE);
     }
 
     @Test

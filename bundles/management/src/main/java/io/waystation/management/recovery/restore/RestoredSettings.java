@@ -83,11 +83,6 @@ final class RestoredSettings {
     }
 
     private Map<String, String> complete(Map<String, String> values, Map<String, String> current) {
-        List<String> accounts =
-                values.keySet().stream()
-                        .filter(key -> key.startsWith(ACCOUNT))
-                        .map(key -> key.substring(ACCOUNT.length()))
-                        .toList();
         if (keepsAccounts) {
             values.put(BackupSettings.KEEP_ACCOUNTS, "true");
             notes.add(
@@ -95,7 +90,7 @@ final class RestoredSettings {
                             "RESTORE_ACCOUNTS_KEPT",
                             "The current accounts, API tokens, client users and console settings"
                                     + " stay"));
-        } else if (accounts.isEmpty()) {
+        } else if (select(values, ACCOUNT).isEmpty()) {
             values.putAll(select(current, ACCOUNT));
             values.putAll(select(current, "token."));
             values.putAll(select(current, DocumentType.LIMITED_PREFIX));
@@ -112,7 +107,7 @@ final class RestoredSettings {
                             "The backup's accounts ({0}), API tokens, client users and console"
                                 + " settings replace the current ones. Sign in with a password from"
                                 + " that time",
-                            String.join(", ", accounts)));
+                            String.join(", ", accounts(values))));
         }
         noteSignIn(current, values);
         noteOmittedServices();
@@ -173,6 +168,17 @@ final class RestoredSettings {
                                     + " sites again"));
         }
         return values;
+    }
+
+    /** Returns the sorted names of all accounts, including those with only limited roles. */
+    private static Set<String> accounts(Map<String, String> values) {
+        Set<String> names = new TreeSet<>();
+        for (String prefix : List.of(ACCOUNT, DocumentType.LIMITED_ACCOUNT.key())) {
+            select(values, prefix)
+                    .keySet()
+                    .forEach(key -> names.add(key.substring(prefix.length())));
+        }
+        return names;
     }
 
     /**

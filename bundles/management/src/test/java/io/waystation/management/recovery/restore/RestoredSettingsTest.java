@@ -104,6 +104,12 @@ final class RestoredSettingsTest {
     }
 
     @Test
+    void namesTheAccountsThatHaveOnlyLimitedRoles() {
+        restore(Map.of("account.zoe", "then", "limited-account.tom", "then"), false);
+        assertTrue(isNoted("accounts (tom, zoe)"), notes::toString);
+    }
+
+    @Test
     void warnsThatCompanySignInEnds() {
         assertFalse(restore(Map.of("account.ada", "then"), false).containsKey(LDAP));
         assertTrue(isNoted("only local accounts can sign in"), notes::toString);

@@ -95,12 +95,17 @@ public record PluginTransfer(NodePlugins plugins, KeyValueCache store, ActionGua
         plugins.wake();
     }
 
-    /** Installs an optional plugin, unless an administrator has removed it since the restore. */
+    /**
+     * Installs an optional plugin. In a cluster, each node imports the backup, so a late one must
+     * not undo a removal since the restore. A standalone node keeps its documents through a
+     * restore, so a removal that it knows is from before.
+     */
     public void restoreOptional(OptionalPlugin plugin) {
         AtomicBoolean isAdded = new AtomicBoolean();
         store.change(shared -> {
-            isAdded.set(!plugin.isRemovedIn(shared) && !plugin.isInstalledIn(shared));
-            return plugin.isRemovedIn(shared) ? Map.of() : plugin.installation();
+            boolean staysRemoved = !store.isStandalone() && plugin.isRemovedIn(shared);
+            isAdded.set(!staysRemoved && !plugin.isInstalledIn(shared));
+            return staysRemoved ? Map.of() : plugin.installation();
         });
         if (isAdded.get()) {
             audit(plugin.symbolicName(), "");
