@@ -2,6 +2,7 @@ package io.waystation.broker.node;
 
 import io.waystation.broker.remoting.BrokerOptions;
 import io.waystation.broker.replica.PlacementStore;
+import io.waystation.broker.replica.RetainedStore;
 import io.waystation.broker.replica.RetainedStore.Cause;
 import io.waystation.broker.replica.RetainedStores;
 import io.waystation.internal.mastership.Placement;
@@ -66,7 +67,6 @@ final class NodeGroups implements AutoCloseable {
     private static final long PORT_MOVE_GAP_NS = TimeUnit.SECONDS.toNanos(5);
 
     private static final String REPLICA_REMOVED = "the replica was removed from this node";
-    private static final String GROUP_DELETED = "the broker group was deleted";
 
     private final NodeId self;
     private final HostedGroups settings;
@@ -337,7 +337,7 @@ final class NodeGroups implements AutoCloseable {
             BrokerOptions options = hosted.options();
             GroupName group = options.group();
             if (layout.deletedGroups().contains(group)) {
-                remove(group, GROUP_DELETED);
+                remove(group, RetainedStore.GROUP_DELETED);
             } else if (layout.port(group) != options.bind().getPort() && moving.add(group)) {
                 int turn = Math.max(0, layout.members(group).indexOf(self));
                 executor.schedule(turn * PORT_MOVE_GAP_NS, () -> movePort(group));
@@ -384,7 +384,7 @@ final class NodeGroups implements AutoCloseable {
     private void retainAbandoned(GroupLayout layout) {
         for (GroupName group : layout.deletedGroups()) {
             if (!groups.containsKey(group) && abandoned.add(group)) {
-                retain(group, GROUP_DELETED);
+                retain(group, RetainedStore.GROUP_DELETED);
             }
         }
         for (GroupName group : layout.groups()) {

@@ -28,7 +28,8 @@ import java.util.stream.Collectors;
 /**
  * Manages the data that a node has set aside for an operator to inspect: truncated log tails and
  * {@linkplain RetainedStores entire message stores}, whether or not their groups are open. Raises
- * the alarm {@value #ALARM} while any entry may hold acknowledged messages. Thread-safe.
+ * the alarm {@value #ALARM} while any entry may hold acknowledged messages that are missing.
+ * Thread-safe.
  */
 public final class NodeQuarantine implements GroupQuarantines, NodeAlarmSource, AutoCloseable {
     /**
@@ -190,7 +191,7 @@ public final class NodeQuarantine implements GroupQuarantines, NodeAlarmSource, 
         poller.schedule(POLL_NS, this::poll);
         try {
             List<QuarantineEntry> entries =
-                    entries().stream().filter(entry -> !entry.isUnacknowledged()).toList();
+                    entries().stream().filter(entry -> !entry.isDispensable()).toList();
             alarms = entries.isEmpty() ? List.of() : List.of(alarm(entries));
         } catch (WaystationException e) {
             alarms =

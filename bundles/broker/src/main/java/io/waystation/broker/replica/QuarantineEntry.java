@@ -18,11 +18,10 @@ interface QuarantineEntry {
     GroupName group();
 
     /**
-     * Returns whether it is certain that no message in the entry was acknowledged to a producer.
+     * Returns whether it is certain that nobody misses the entry's messages, because they were
+     * never acknowledged to a producer, or were all consumed.
      */
-    default boolean isUnacknowledged() {
-        return false;
-    }
+    boolean isDispensable();
 
     /**
      * Describes the entry, even if it is unreadable.

@@ -16,6 +16,13 @@ import java.util.Locale;
 public record RetainedStore(
         String id, GroupName group, Cause cause, String detail, long retainedAtMs, Path directory) {
 
+    /** The detail of a store whose broker group no longer exists. It is stored. */
+    public static final String GROUP_DELETED = "the broker group was deleted";
+
+    boolean isOfDeletedGroup() {
+        return cause == Cause.REMOVED && detail.equals(GROUP_DELETED);
+    }
+
     /**
      * The reason why a store was moved to the quarantine. The constant names are part of the
      * directory names.

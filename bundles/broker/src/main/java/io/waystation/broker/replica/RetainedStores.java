@@ -70,6 +70,14 @@ public final class RetainedStores {
      * @throws WaystationException ({@code FATAL}) if the directory cannot be renamed
      */
     public Path retain(GroupName group, Path store, Cause cause, String detail) {
+        // The reason is written first, so that no listing finds the store without it.
+        try {
+            DurableFiles.replace(store.resolve(DETAIL), detail);
+        } catch (IOException e) {
+            // Only log the failure, which a full disk can cause. The directory name still shows why
+            // the store was retained.
+            LOG.warn("Cannot record why {} was retained: {}", store, e.toString());
+        }
         Path target;
         try {
             target = unusedName(group, cause);
@@ -77,13 +85,6 @@ public final class RetainedStores {
         } catch (IOException e) {
             throw new WaystationException(
                     Category.FATAL, "Cannot move " + store + " to the quarantine: " + e, e);
-        }
-        try {
-            DurableFiles.replace(target.resolve(DETAIL), detail);
-        } catch (IOException e) {
-            // Only log the failure, which a full disk can cause. The directory name still shows why
-            // the store was retained.
-            LOG.warn("Cannot record why {} was retained: {}", target, e.toString());
         }
         LOG.warn(
                 "Group {}: the previous store is in the quarantine as {} ({}). See 'waystation"

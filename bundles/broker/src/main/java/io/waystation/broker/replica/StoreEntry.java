@@ -52,7 +52,7 @@ final class StoreEntry implements QuarantineEntry {
 
     private static final String COUNTING = "its messages are still being counted";
 
-    /** How long the alarm waits for the check whether a store is unused. */
+    /** How long the alarm waits for the check whether a store is dispensable. */
     private static final long CHECK_WAIT_NS = TimeUnit.SECONDS.toNanos(5);
 
     /** A store with more data than this counts as used, and is not opened to check that. */
@@ -60,9 +60,12 @@ final class StoreEntry implements QuarantineEntry {
 
     /**
      * The file that marks a store as possibly used. It is created before the check and deleted if
-     * the store is unused, so a store that crashes the process is not checked again.
+     * the store is dispensable, so a store that crashes the process is not checked again.
      */
     private static final String MAYBE_USED = "maybe-used";
+
+    /** The file that marks the store of a deleted group as consumed, so it is read only once. */
+    private static final String CONSUMED = "consumed";
 
     private final RetainedStore retained;
     private final Services services;
@@ -74,7 +77,7 @@ final class StoreEntry implements QuarantineEntry {
     private volatile boolean isCancelled;
 
     private final AtomicBoolean isCheckStarted = new AtomicBoolean();
-    private final CompletableFuture<Boolean> isUnused = new CompletableFuture<>();
+    private final CompletableFuture<Boolean> verdict = new CompletableFuture<>();
 
     /**
      * The services that all quarantined stores of a node share.
@@ -102,15 +105,18 @@ final class StoreEntry implements QuarantineEntry {
         return retained.group();
     }
 
-    /** Returns true only if the store is intact and has never held anything that a user made. */
+    /**
+     * Returns true only if the store is intact, and either has never held anything that a user
+     * made, or belongs to a deleted group and has only consumed messages.
+     */
     @Override
-    public boolean isUnacknowledged() {
+    public boolean isDispensable() {
         if (isCheckStarted.getAndSet(true)) {
-            return isUnused.getNow(false);
+            return verdict.getNow(false);
         }
         try {
-            return services.indexer.execute(() -> isUnused.complete(checkUnused()))
-                    && isUnused.get(CHECK_WAIT_NS, TimeUnit.NANOSECONDS);
+            return services.indexer.execute(() -> verdict.complete(check()))
+                    && verdict.get(CHECK_WAIT_NS, TimeUnit.NANOSECONDS);
         } catch (ExecutionException | TimeoutException unknown) {
             return false;
         } catch (InterruptedException e) {
@@ -119,30 +125,55 @@ final class StoreEntry implements QuarantineEntry {
         }
     }
 
-    private boolean checkUnused() {
+    private boolean check() {
         Path directory = retained.directory();
         Path marker = directory.resolve(MAYBE_USED);
         synchronized (storeLock) {
             try {
-                if (isCancelled || Files.exists(marker) || !mayBeUnused()) {
+                if (isConsumed()) {
+                    return true;
+                }
+                if (isCancelled
+                        || Files.exists(marker)
+                        || !(retained.isOfDeletedGroup() || mayBeUnused())) {
                     return false;
                 }
                 services.directories.pinTime(retained);
                 DurableFiles.replace(marker, "");
+                boolean isProven = false;
                 try (GroupStore store = open()) {
-                    if (!new StoreIndex(store, () -> false).summary().isEmpty()
-                            || store.damage().isPresent()
-                            || !LogContent.isUnused(store)) {
+                    if (!proveDispensable(store)) {
                         return false;
                     }
+                    isProven = true;
+                } catch (CancellationException stopping) {
+                    LOG.debug("The check of {} is repeated at the next start", directory);
                 }
                 DurableFiles.delete(marker);
-                return true;
+                return isProven;
             } catch (IOException | RuntimeException e) {
-                LOG.info("Cannot check whether {} is unused: {}", directory, e.toString());
+                LOG.info("Cannot check what {} holds: {}", directory, e.toString());
                 return false;
             }
         }
+    }
+
+    private boolean proveDispensable(GroupStore store) throws IOException {
+        StoreSummary summary = new StoreIndex(store, () -> isCancelled).summary();
+        if (!summary.problem().isEmpty() || store.damage().isPresent()) {
+            return false;
+        }
+        if (!retained.isOfDeletedGroup()) {
+            return summary.isEmpty() && LogContent.isUnused(store);
+        }
+        if (LogContent.isConsumed(store)) {
+            DurableFiles.replace(retained.directory().resolve(CONSUMED), "");
+        }
+        return isConsumed();
+    }
+
+    private boolean isConsumed() {
+        return Files.exists(retained.directory().resolve(CONSUMED));
     }
 
     /** Returns false if the store counts as used without being opened. */
@@ -179,7 +210,10 @@ final class StoreEntry implements QuarantineEntry {
                 retained.retainedAtMs(),
                 size(retained.directory()),
                 retained.cause().label(),
-                Stream.of(retained.detail(), summary.problem())
+                Stream.of(
+                                retained.detail(),
+                                isConsumed() ? "all its messages were consumed" : "",
+                                summary.problem())
                         .filter(text -> !text.isEmpty())
                         .collect(Collectors.joining("; ")));
     }

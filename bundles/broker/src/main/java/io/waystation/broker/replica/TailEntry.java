@@ -31,7 +31,7 @@ record TailEntry(String id, GroupName group, Path file, @Nullable Path retainedI
         implements QuarantineEntry {
 
     @Override
-    public boolean isUnacknowledged() {
+    public boolean isDispensable() {
         return Files.exists(QuarantineDirectory.unacknowledgedMarker(file));
     }
 
@@ -60,7 +60,7 @@ record TailEntry(String id, GroupName group, Path file, @Nullable Path retainedI
                     keptAtMs,
                     tail.bytes(),
                     KeptTail.TRUNCATED,
-                    isUnacknowledged() ? "never acknowledged" : "");
+                    isDispensable() ? "never acknowledged" : "");
         } catch (IOException | WaystationException e) {
             return new KeptTail(
                     id,
