@@ -151,6 +151,18 @@ public record Election(
                 : Cause.LOST;
     }
 
+    /**
+     * Returns the cause, given the election of the previous master. Replicas that elect their own
+     * master report no cause, but only a change of strategy takes them to a new generation.
+     */
+    public Cause causeAfter(Election previous) {
+        return cause == Cause.REPLICAS
+                        && term.promotion() == previous.term.promotion()
+                        && term.generation() > previous.term.generation()
+                ? Cause.STRATEGY
+                : cause;
+    }
+
     /** Creates the controller leader's report of an election's times and votes. */
     public static Election observed(Term term, Times times, Votes votes) {
         return new Election(term, null, Cause.UNKNOWN, times, votes, Map.of());

@@ -119,9 +119,10 @@ public final class FalseFailovers implements NodeAlarmSource {
             Election ended = newestFirst.get(i);
             Election next = newestFirst.get(i - 1);
             long timeMs = Math.max(next.times().elected(), next.times().served());
+            Cause cause = next.causeAfter(ended);
             if (self.equals(ended.master())
                     && ended.term().compareTo(firstTerm) >= 0
-                    && (next.cause() == Cause.LOST || next.cause() == Cause.REPLICAS)
+                    && (cause == Cause.LOST || cause == Cause.REPLICAS)
                     && timeMs > sinceMs) {
                 times.add(timeMs);
             }

@@ -62,6 +62,17 @@ class FalseFailoversTest implements NodeClock {
         assertEquals(List.of(), failovers.alarms());
     }
 
+    @Test
+    void ignoresAChangeToAStrategyThatElectsItsOwnMaster() {
+        for (int generation = 1; generation <= 2; generation++) {
+            elect(SELF, Cause.STRATEGY);
+            failovers.onServing(GROUP, term);
+            term = Term.of(0, generation, 0);
+            elect(OTHER, Cause.REPLICAS);
+        }
+        assertEquals(List.of(), failovers.alarms());
+    }
+
     private void assertAlarm(String text) {
         String message = failovers.alarms().getFirst().message();
         assertTrue(message.contains(text), message);

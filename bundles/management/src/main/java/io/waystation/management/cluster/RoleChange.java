@@ -8,6 +8,7 @@ import io.waystation.spi.NodeId;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * One master change in a broker group's election history. Times are in ISO 8601, and empty if they
@@ -58,18 +59,27 @@ public record RoleChange(
     static List<RoleChange> of(List<Election> elections) {
         List<RoleChange> changes = new ArrayList<>();
         for (int i = 0; i < elections.size(); i++) {
-            NodeId before = i + 1 < elections.size() ? elections.get(i + 1).master() : null;
+            Election election = elections.get(i);
+            // Under raft, the history may hold reports about terms in which nobody was elected.
+            Optional<Election> previous =
+                    elections.stream()
+                            .skip(i + 1L)
+                            .filter(each -> each.master() != null)
+                            .findFirst();
+            String before = previous.map(Election::master).map(NodeId::value).orElse("");
+            Election.Cause cause = previous.map(election::causeAfter).orElse(election.cause());
             // A full history may have dropped earlier elections.
             boolean isFirst = i == elections.size() - 1 && elections.size() < Elections.KEPT_MAX;
-            changes.add(of(elections.get(i), before == null ? "" : before.value(), isFirst));
+            changes.add(of(election, cause, before, isFirst));
         }
         return changes;
     }
 
-    private static RoleChange of(Election election, String before, boolean isFirst) {
+    private static RoleChange of(
+            Election election, Election.Cause cause, String before, boolean isFirst) {
         Times times = election.times();
         NodeId master = election.master();
-        String reason = reason(election, before, isFirst);
+        String reason = reason(election, cause, before, isFirst);
         // A strategy that elects the master itself and does not measure the outage reports 0 ms.
         boolean isMeasured = times.elected() > 0 || times.lost() != times.served();
         // A mirror serves no clients, so seeding causes no downtime.
@@ -78,12 +88,12 @@ public record RoleChange(
                         && !reason.equals(Election.Cause.FIRST.name())
                         && times.lost() > 0
                         && times.served() > 0
-                        && election.cause() != Election.Cause.SEEDED;
+                        && cause != Election.Cause.SEEDED;
         return new RoleChange(
                 election.term().toString(),
                 master == null ? "" : master.value(),
                 before,
-                election.cause().general().name(),
+                cause.general().name(),
                 reason,
                 election.votes().agreed(),
                 election.votes().total(),
@@ -97,8 +107,8 @@ public record RoleChange(
                         .toList());
     }
 
-    private static String reason(Election election, String before, boolean isFirst) {
-        Election.Cause cause = election.cause();
+    private static String reason(
+            Election election, Election.Cause cause, String before, boolean isFirst) {
         if (cause == Election.Cause.REPLICAS && isFirst) {
             return Election.Cause.FIRST.name();
         }

@@ -57,6 +57,28 @@ final class MasterChangeTest {
         }
     }
 
+    @Test
+    void theFirstElectionAmongReplicasInAGenerationIsAStrategyChange() {
+        List<RoleChange> changes =
+                RoleChange.of(
+                        List.of(
+                                elected(Term.of(0, 1, 3), "n3", Election.Cause.REPLICAS),
+                                elected(Term.of(0, 1, 2), "n2", Election.Cause.REPLICAS),
+                                Election.truncated(Term.of(0, 1, 1), new NodeId("n3"), 0),
+                                elected(Term.of(0, 0, 1), "n1", Election.Cause.FIRST)));
+
+        assertEquals(
+                List.of("REPLICAS", "STRATEGY", "UNKNOWN", "FIRST"),
+                changes.stream().map(RoleChange::reason).toList());
+        assertEquals("n1", changes.get(1).before());
+        assertEquals(MasterChange.Kind.FAILOVER, new MasterChange("g1", changes.get(0)).kind());
+        assertEquals(MasterChange.Kind.OTHER, new MasterChange("g1", changes.get(1)).kind());
+    }
+
+    private static Election elected(Term term, String master, Election.Cause cause) {
+        return Election.served(term, new NodeId(master), cause, new Election.Times(1, 1, 0, 5));
+    }
+
     private static List<String> failovers(String before) {
         return Stream.of(Election.Cause.values())
                 .map(Enum::name)
