@@ -33,7 +33,13 @@ final class NetworkAccessConsoleTest {
     void theOverviewReportsAClosedNodeAndThenAnonymousAccess() {
         browser.go("/");
         browser.seeText("#resilience", "Closed to clients");
+        browser.seeText("#health", "Refuses clients");
         browser.picture("overview-closed");
+        browser.choose("#language", "中文");
+        browser.seeText("#health", "拒绝客户端");
+        browser.picture("overview-closed-zh");
+        browser.choose("#language", "English");
+        browser.seeText("h2", "Overview");
 
         browser.go("/client-users");
         browser.seeText("#access-control", "refuses all clients");

@@ -50,6 +50,18 @@ record PageTour(Browser browser) {
         return faults;
     }
 
+    /** Returns the paths of all tabs that the menu offers to the user. */
+    List<String> menu() {
+        browser.see("vaadin-side-nav-item");
+        List<String> tabs = new ArrayList<>();
+        for (String entry : paths(MENU)) {
+            browser.navigate("/" + entry);
+            tabs.add(entry);
+            tabs.addAll(paths(OTHER_TABS));
+        }
+        return tabs;
+    }
+
     private List<String> paths(String script) {
         return ((List<?>) browser.script(script)).stream().map(String::valueOf).toList();
     }

@@ -108,7 +108,7 @@ final class RolesConsoleTest {
             browser.go(page + "?name=orders");
             browser.see(".view[data-refreshes]:not([data-refreshes='0'])");
             browser.go(page + "?name=wages");
-            browser.seeNotification("for the name wages");
+            browser.seeText("#problem", "for the name wages");
         }
         browser.go("/topics");
         browser.click("#search");

@@ -155,10 +155,22 @@ public abstract class ConsoleView extends VerticalLayout
         }
     }
 
-    /** Reloads the view's data, and shows an error notification if that fails. */
+    /** Reloads the view's data, and shows the error if that fails. */
     final void attemptRefresh() {
-        boolean isLoaded = handleErrors(this::refresh, e -> showError(ErrorMessages.text(this, e)));
-        setUnknown(Unknown.FAILED_REFRESH, !isLoaded);
+        if (handleErrors(this::refresh, this::showFailedRefresh)) {
+            setUnknown(Unknown.FAILED_REFRESH, false);
+        }
+    }
+
+    void showFailedRefresh(ManagementException e) {
+        showError(ErrorMessages.text(this, e));
+        setUnknown(Unknown.FAILED_REFRESH, !isRefusal(e));
+    }
+
+    /** Returns whether an error is a definite answer, and so no sign of an outage. */
+    static boolean isRefusal(ManagementException e) {
+        return e.reason() == ManagementException.Reason.NOT_FOUND
+                || e.reason() == ManagementException.Reason.NOT_ALLOWED;
     }
 
     /** Why a page's tables may lack rows. */

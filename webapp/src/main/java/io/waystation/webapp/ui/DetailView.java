@@ -4,8 +4,6 @@ import com.vaadin.flow.router.BeforeEnterEvent;
 import com.vaadin.flow.router.Location;
 import com.vaadin.flow.router.Route;
 
-import io.waystation.management.ManagementException;
-
 import java.util.Objects;
 import java.util.Optional;
 
@@ -25,7 +23,7 @@ public abstract class DetailView<T> extends LiveView<T> {
     }
 
     /** Returns the name of the object that this page shows. Thread-safe. */
-    protected final String name() {
+    public final String name() {
         return name;
     }
 
@@ -37,10 +35,6 @@ public abstract class DetailView<T> extends LiveView<T> {
                                 Objects.requireNonNull(getClass().getAnnotation(Route.class))
                                         .value())
                 && other.getQueryParameters().getSingleParameter("name").equals(Optional.of(name));
-    }
-
-    protected final ManagementException notFound() {
-        return new ManagementException(ManagementException.Reason.NOT_FOUND, "(" + name + ")");
     }
 
     @Override

@@ -162,6 +162,12 @@ public final class MainLayout extends AppLayout implements BeforeEnterObserver {
                 leaveClosedPage(event);
                 return;
             }
+            if (!open.isOpenTo(operator)) {
+                ConsoleView.showError(
+                        getTranslation("roles.pageNeeds", getTranslation("role." + open.role())));
+                event.forwardTo(Links.OVERVIEW);
+                return;
+            }
             tabs.show(open, operator);
         } catch (ManagementException sessionEnded) {
             CurrentUser.leaveEndedSession();

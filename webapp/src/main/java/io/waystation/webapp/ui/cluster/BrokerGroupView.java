@@ -3,6 +3,7 @@ package io.waystation.webapp.ui.cluster;
 import com.vaadin.flow.component.html.Span;
 import com.vaadin.flow.router.Route;
 
+import io.waystation.management.Rejection;
 import io.waystation.management.cluster.BrokerGroups;
 import io.waystation.management.cluster.RoleChange;
 import io.waystation.management.core.connect.BrokerGroup;
@@ -52,7 +53,7 @@ public final class BrokerGroupView extends DetailView<BrokerGroupView.Data> {
                 operator.feature(BrokerGroups.class).list().stream()
                         .filter(each -> each.name().equals(name()))
                         .findFirst()
-                        .orElseThrow(this::notFound);
+                        .orElseThrow(() -> Rejection.NO_BROKER_GROUP.exception(name()));
         return new Data(
                 group,
                 operator.feature(BrokerGroups.class).history(group.name()),

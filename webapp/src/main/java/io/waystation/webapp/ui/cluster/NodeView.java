@@ -4,6 +4,7 @@ import com.vaadin.flow.component.button.Button;
 import com.vaadin.flow.component.html.Span;
 import com.vaadin.flow.router.Route;
 
+import io.waystation.management.Rejection;
 import io.waystation.management.Role;
 import io.waystation.management.cluster.BrokerGroups;
 import io.waystation.management.cluster.Node;
@@ -74,7 +75,7 @@ public final class NodeView extends DetailView<NodeView.Data> {
                 operator.feature(Nodes.class).list().stream()
                         .filter(each -> each.id().equals(name()))
                         .findFirst()
-                        .orElseThrow(this::notFound);
+                        .orElseThrow(() -> Rejection.NO_NODE.exception(name()));
         List<Hosted> hosted = new ArrayList<>();
         for (BrokerGroup group : operator.feature(BrokerGroups.class).list()) {
             group.replicas().stream()

@@ -5,6 +5,7 @@ import com.vaadin.flow.component.button.Button;
 import com.vaadin.flow.component.html.Span;
 import com.vaadin.flow.router.Route;
 
+import io.waystation.internal.call.DeletedObject;
 import io.waystation.management.Resource;
 import io.waystation.management.core.connect.ConsumerGroup;
 import io.waystation.management.core.connect.Load;
@@ -33,6 +34,7 @@ import io.waystation.webapp.ui.Panel;
 import io.waystation.webapp.ui.RowActions;
 import io.waystation.webapp.ui.Rows;
 import io.waystation.webapp.ui.chart.Charts;
+import io.waystation.webapp.ui.messaging.undelete.DeletedDialog;
 import io.waystation.webapp.ui.monitoring.AlarmList;
 
 import java.util.List;
@@ -83,6 +85,7 @@ public final class GroupView extends DetailView<GroupView.Data> {
 
     public GroupView() {
         super("groups.name");
+        DeletedDialog.linkFrom(this, DeletedObject.Kind.GROUP);
         addToBar(charts.periodSelector(this));
         action(
                 ConsumerGroups.RESET_OFFSETS,

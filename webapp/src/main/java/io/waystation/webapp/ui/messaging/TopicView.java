@@ -5,6 +5,7 @@ import com.vaadin.flow.component.button.Button;
 import com.vaadin.flow.component.html.Span;
 import com.vaadin.flow.router.Route;
 
+import io.waystation.internal.call.DeletedObject;
 import io.waystation.internal.call.TopicSummary;
 import io.waystation.management.Action;
 import io.waystation.management.Resource;
@@ -31,6 +32,7 @@ import io.waystation.webapp.ui.MainLayout;
 import io.waystation.webapp.ui.Panel;
 import io.waystation.webapp.ui.Rows;
 import io.waystation.webapp.ui.chart.Charts;
+import io.waystation.webapp.ui.messaging.undelete.DeletedDialog;
 import io.waystation.webapp.ui.monitoring.AlarmList;
 
 import java.util.ArrayList;
@@ -82,6 +84,7 @@ public final class TopicView extends DetailView<TopicView.Data> {
 
     public TopicView() {
         super("topics.name");
+        DeletedDialog.linkFrom(this, DeletedObject.Kind.TOPIC);
         addToBar(button("browse", () -> Links.open(Links.messages(name()))));
         offerActions();
         draining.setId("draining");

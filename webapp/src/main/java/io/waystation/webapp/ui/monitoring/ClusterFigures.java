@@ -68,7 +68,7 @@ final class ClusterFigures {
                 switch (state) {
                     case UNKNOWN, RUNNING -> Status.NEUTRAL;
                     case CRITICAL -> Status.ERROR;
-                    case DEGRADED, AT_RISK -> Status.WARNING;
+                    case DEGRADED, CLOSED, AT_RISK -> Status.WARNING;
                     case ONE_NODE, ONE_ZONE, HEALTHY -> Status.OK;
                 };
         health.setText(health.getTranslation("overview.health." + state));

@@ -23,6 +23,9 @@ public record ClusterHealth(int nodesUp, int nodes, int groupsUp, int groups, bo
         CRITICAL,
         DEGRADED,
 
+        /** A node refuses all clients, because nobody has chosen how they get access. */
+        CLOSED,
+
         /** All nodes and groups are available, but a check has no result yet. */
         RUNNING,
         AT_RISK,
@@ -82,8 +85,16 @@ public record ClusterHealth(int nodesUp, int nodes, int groupsUp, int groups, bo
         if (groups == 0) {
             return State.UNKNOWN;
         }
+        if (resilience.filter(ClusterHealth::hasClosedNode).isPresent()) {
+            return State.CLOSED;
+        }
         State checked = resilience.map(ClusterHealth::state).orElse(State.RUNNING);
         return areAlarmsClear || checked == State.AT_RISK ? checked : State.RUNNING;
+    }
+
+    private static boolean hasClosedNode(ResilienceReport report) {
+        return report.findings().stream()
+                .anyMatch(finding -> finding.kind() == Finding.Kind.ACCESS_NOT_CHOSEN);
     }
 
     private static State state(ResilienceReport report) {

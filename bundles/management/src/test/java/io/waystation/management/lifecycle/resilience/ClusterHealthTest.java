@@ -42,6 +42,16 @@ final class ClusterHealthTest {
     }
 
     @Test
+    void aNodeThatRefusesAllClientsIsNotHealthy() {
+        Finding closed =
+                new Finding(
+                        Finding.Kind.ACCESS_NOT_CHOSEN, Finding.Severity.WARNING, "", NAMES, "");
+        ResilienceReport report = new ResilienceReport(true, true, true, 3, NAMES, List.of(closed));
+        ClusterHealth health = health(group(Replica.State.SLAVE, Replica.State.SLAVE));
+        assertEquals(State.CLOSED, health.state(true, Optional.of(report)));
+    }
+
+    @Test
     void aLostSiteCountsBeforeItsAlarm() {
         assertEquals(State.HEALTHY, stateAt("west", "mirroring", "east", "west"));
         assertEquals(State.CRITICAL, stateAt("west", "disconnected", "west"));

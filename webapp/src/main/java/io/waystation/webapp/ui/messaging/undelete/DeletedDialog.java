@@ -5,6 +5,7 @@ import io.waystation.internal.call.DeletedObject.Kind;
 import io.waystation.management.messaging.undelete.DeletedObjects;
 import io.waystation.webapp.ui.ConsoleView;
 import io.waystation.webapp.ui.DataGrid;
+import io.waystation.webapp.ui.DetailView;
 import io.waystation.webapp.ui.Form;
 import io.waystation.webapp.ui.RowActions;
 import io.waystation.webapp.ui.Rows;
@@ -13,15 +14,18 @@ import java.time.Duration;
 import java.util.List;
 import java.util.StringJoiner;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
 
 /** Lists recently deleted objects and undeletes them. Callers must hold the session lock. */
 public final class DeletedDialog {
 
     private final ConsoleView view;
     private final List<Kind> kinds;
+    private final Predicate<String> names;
     private final Rows<DeletedObject> rows = new Rows<>(DeletedObject::id);
 
-    private DeletedDialog(ConsoleView view, List<Kind> kinds) {
+    private DeletedDialog(ConsoleView view, List<Kind> kinds, Predicate<String> names) {
+        this.names = names;
         this.view = view;
         this.kinds = kinds;
     }
@@ -31,7 +35,19 @@ public final class DeletedDialog {
         view.action(
                 DeletedObjects.SEE_DELETED,
                 "recently-deleted",
-                () -> new DeletedDialog(view, List.of(kinds)).open());
+                () -> new DeletedDialog(view, List.of(kinds), _ -> true).open());
+    }
+
+    /** Makes the page of an object lead to its deletion, for as long as that can be undone. */
+    public static void linkFrom(DetailView<?> view, Kind kind) {
+        Predicate<String> names = name -> name.equals(view.name());
+        view.offerIfMissing(
+                view.button(
+                        "show-deleted", () -> new DeletedDialog(view, List.of(kind), names).open()),
+                operator ->
+                        operator.feature(DeletedObjects.class).list(kind).stream()
+                                .map(DeletedObject::name)
+                                .anyMatch(names));
     }
 
     /** Returns the consequence of a deletion, followed by how long it can be undone. */
@@ -129,6 +145,7 @@ public final class DeletedDialog {
                 kinds.stream()
                         .flatMap(kind ->
                                 view.operator().feature(DeletedObjects.class).list(kind).stream())
+                        .filter(each -> names.test(each.name()))
                         .toList());
     }
 }
