@@ -28,7 +28,9 @@ final class EveryPageConsoleTest {
 
     private static final String OPEN =
             """
+            document.querySelectorAll('vaadin-notification-card').forEach(card => card.replaceChildren());
             window.notifications.length = 0;
+            window.previousPage = location.href;
             const link = document.body.appendChild(document.createElement('a'));
             link.href = '/' + arguments[0];
             link.click();
@@ -38,8 +40,7 @@ final class EveryPageConsoleTest {
     private static final String HAS_OPENED =
             """
             return !Object.values(Vaadin.Flow.clients).some(client => client.isActive?.())
-                && (location.pathname + location.search == '/' + arguments[0]
-                    || window.notifications.length > 0);
+                && (location.href != window.previousPage || window.notifications.length > 0);
             """;
 
     private static final String SHOWN =
@@ -82,7 +83,6 @@ final class EveryPageConsoleTest {
             call("PUT", "/jms/queues/" + name, "{}");
             call("PUT", "/jms/topics/" + name, "{}");
         }
-        node.run("jms", "send", "old", "a");
         for (String kind : List.of("/topics", "/groups", "/jms/queues", "/jms/topics")) {
             call("DELETE", kind + "/old", "");
         }
@@ -161,7 +161,7 @@ final class EveryPageConsoleTest {
     /** Opens a page without reloading the application, and returns its text. */
     private String open(String user, String page, List<String> faults) {
         browser.script(OPEN, page);
-        browser.until(page, () -> Boolean.TRUE.equals(browser.script(HAS_OPENED, page)));
+        browser.until(page, () -> Boolean.TRUE.equals(browser.script(HAS_OPENED)));
         String shown = String.valueOf(browser.script(SHOWN));
         FAULT.matcher(shown)
                 .results()

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.waystation.controller.DocumentType;
+import io.waystation.internal.store.BackupAttachments;
 import io.waystation.management.cluster.plugin.rollout.NodePlugins;
 import io.waystation.management.cluster.plugin.rollout.OptionalPlugin;
 import io.waystation.management.cluster.plugin.rollout.SharedJars;
@@ -74,8 +75,17 @@ final class OptionalPluginsTest extends PluginCluster {
 
         assertContains("installs the optional plugin " + NAME, Restores.start(cluster, request));
         Restores.complete(cluster);
-
         awaitVersions(ACTIVE);
+
+        // A node that imports the backup late does not undo a removal since the restore.
+        Path pending = node(0).data().resolve(BackupAttachments.PENDING);
+        cluster.await("the import", () -> Files.notExists(pending));
+        cluster.admin().delete(INSTALLED);
+        node(0).stop();
+        Files.copy(directory.resolve("backup").resolve(BackupAttachments.IN_BACKUP), pending);
+        restart(0);
+        cluster.await("the late import", () -> Files.notExists(pending));
+        assertFalse(cluster.admin().get(OPTIONAL).path("installed").asBoolean(true));
     }
 
     @Test

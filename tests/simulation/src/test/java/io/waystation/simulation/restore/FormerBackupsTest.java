@@ -24,7 +24,8 @@ final class FormerBackupsTest {
     @EnumSource(names = {"STANDALONE", "LISTED"})
     void laterBackupsDoNotDisplaceThem(Shape shape, @TempDir Path directory) throws Exception {
         String target = Files.createDirectory(directory.resolve("target")).toString();
-        try (EmbeddedCluster cluster = new EmbeddedCluster(directory, shape, 1, Map.of())) {
+        try (EmbeddedCluster cluster =
+                new EmbeddedCluster(directory, shape, 1, Map.of("broker.minInSync", "1"))) {
             cluster.send("kept");
             cluster.admin()
                     .put(

@@ -31,6 +31,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipException;
 import java.util.zip.ZipFile;
@@ -86,7 +87,7 @@ public final class Attachments {
             Files.copy(jar.getValue(), zip);
         }
         for (OptionalPlugin plugin : plugins.optional()) {
-            String directory = OPTIONAL + "/" + plugin.symbolicName() + "/";
+            String directory = directory(plugin);
             zip.putNextEntry(new ZipEntry(directory));
             for (Path jar : plugins.uploads(plugin)) {
                 zip.putNextEntry(new ZipEntry(directory + jar.getFileName()));
@@ -99,6 +100,10 @@ public final class Attachments {
         } catch (ManagementException e) {
             throw new IOException(e.getMessage(), e);
         }
+    }
+
+    private static String directory(OptionalPlugin plugin) {
+        return OPTIONAL + "/" + plugin.symbolicName() + "/";
     }
 
     /** Returns the warning of a backup whose attachments could not be written. */
@@ -207,6 +212,10 @@ public final class Attachments {
         try (ZipFile zip = new ZipFile(pending.toFile())) {
             if (!hasImportedPlugins) {
                 BackupAttachments.verify(pending);
+                plugins.restoreOptional(
+                        Stream.of(OptionalPlugin.values())
+                                .filter(plugin -> zip.getEntry(directory(plugin)) != null)
+                                .toList());
                 for (ZipEntry entry : zip.stream().toList()) {
                     importPlugin(zip, entry);
                 }
@@ -245,9 +254,7 @@ public final class Attachments {
             OptionalPlugin plugin = OptionalPlugin.named(path[1]).orElse(null);
             if (plugin == null) {
                 LOG.warn("The backup has an optional plugin that this release lacks");
-            } else if (entry.isDirectory()) {
-                plugins.restoreOptional(plugin);
-            } else {
+            } else if (!entry.isDirectory()) {
                 plugins.restoreUpload(plugin, jar(zip, entry));
             }
         }

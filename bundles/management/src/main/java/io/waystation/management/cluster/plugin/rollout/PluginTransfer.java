@@ -8,19 +8,20 @@ import io.waystation.management.cluster.plugin.PluginFile;
 import io.waystation.management.core.auth.ActionGuard;
 import io.waystation.management.core.state.KeyValueCache;
 import io.waystation.management.core.state.Sha256;
+import io.waystation.spi.cluster.ClusterId;
 import io.waystation.spi.text.Text;
 
 import java.io.IOException;
 import java.nio.channels.Channels;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 
 /**
@@ -29,6 +30,11 @@ import java.util.stream.Stream;
  * Thread-safe; methods block, and throw a {@link ManagementException}.
  */
 public record PluginTransfer(NodePlugins plugins, KeyValueCache store, ActionGuard guard) {
+    /**
+     * The key of the cluster id under which optional plugins were restored. A restore changes it.
+     */
+    private static final String IMPORTED = "restored.plugins";
+
     /**
      * Returns the jars of the plugins that do not ship with the product, by symbolic name. They are
      * in the order of their installation, so that each follows the plugins that it needs.
@@ -96,20 +102,23 @@ public record PluginTransfer(NodePlugins plugins, KeyValueCache store, ActionGua
     }
 
     /**
-     * Installs an optional plugin. In a cluster, each node imports the backup, so a late one must
-     * not undo a removal since the restore. A standalone node keeps its documents through a
-     * restore, so a removal that it knows is from before.
+     * Installs optional plugins, once for each restore. Every node imports the backup, and a late
+     * one must not undo a removal since the restore.
      */
-    public void restoreOptional(OptionalPlugin plugin) {
-        AtomicBoolean isAdded = new AtomicBoolean();
+    public void restoreOptional(List<OptionalPlugin> restored) {
+        List<OptionalPlugin> added = new ArrayList<>();
         store.change(shared -> {
-            boolean staysRemoved = !store.isStandalone() && plugin.isRemovedIn(shared);
-            isAdded.set(!staysRemoved && !plugin.isInstalledIn(shared));
-            return staysRemoved ? Map.of() : plugin.installation();
+            added.clear();
+            String cluster = store.features().clusterId().map(ClusterId::value).orElse("");
+            if (restored.isEmpty() || cluster.equals(shared.values().get(IMPORTED))) {
+                return Map.of();
+            }
+            restored.stream().filter(plugin -> !plugin.isInstalledIn(shared)).forEach(added::add);
+            Map<String, String> changes = new TreeMap<>(Map.of(IMPORTED, cluster));
+            restored.forEach(plugin -> changes.putAll(plugin.installation()));
+            return changes;
         });
-        if (isAdded.get()) {
-            audit(plugin.symbolicName(), "");
-        }
+        added.forEach(plugin -> audit(plugin.symbolicName(), ""));
     }
 
     /** Stores an uploaded jar of an optional plugin on this node. */
