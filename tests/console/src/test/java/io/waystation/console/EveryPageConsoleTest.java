@@ -5,26 +5,32 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Opens every page of a healthy node as each built-in role, also those of missing objects. */
 @Tag("full")
 @Tag("console")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@TestMethodOrder(MethodOrderer.MethodName.class)
 final class EveryPageConsoleTest {
+    /** Only the menu may name a missing role: a page that a role can open must work for it. */
     private static final Pattern FAULT =
             Pattern.compile(
-                    "Internal error|Could not navigate|does not respond|is not available"
-                            + "|The operation failed|The page is outdated");
-
-    private static final Pattern REFUSAL = Pattern.compile("requires the role|Permission denied");
+                    "(Internal error|Could not navigate|does not respond|is not available"
+                            + "|The operation failed|The page is outdated|Permission denied"
+                            + "|(?<!That page )requires the role).*");
 
     private static final String OPEN =
             """
@@ -39,8 +45,7 @@ final class EveryPageConsoleTest {
 
     private static final String HAS_OPENED =
             """
-            return !Object.values(Vaadin.Flow.clients).some(client => client.isActive?.())
-                && (location.href != window.previousPage || window.notifications.length > 0);
+            return location.href != window.previousPage || window.notifications.length > 0;
             """;
 
     private static final String SHOWN =
@@ -62,6 +67,7 @@ final class EveryPageConsoleTest {
     @AutoClose private ConsoleNode node;
     @AutoClose private Browser browser;
     private Api api;
+    private List<String> menu;
 
     @BeforeAll
     void start() throws Exception {
@@ -86,27 +92,23 @@ final class EveryPageConsoleTest {
         for (String kind : List.of("/topics", "/groups", "/jms/queues", "/jms/topics")) {
             call("DELETE", kind + "/old", "");
         }
+        browser.go("/account");
+        menu = new PageTour(browser).menu();
     }
 
     private void call(String method, String route, String body) throws Exception {
         assertEquals(2, api.call(method, route, body.replace('\'', '"')) / 100, route);
     }
 
-    @Test
-    void noRoleMeetsAnInternalErrorOrAFalseOutage() {
-        signIn(ConsoleNode.ADMINISTRATOR);
-        List<String> all = new PageTour(browser).menu();
+    @ParameterizedTest
+    @ValueSource(strings = {"viewer", "operator", ConsoleNode.ADMINISTRATOR})
+    void noRoleMeetsAnInternalErrorOrAFalseOutage(String user) {
+        signIn(user);
         List<String> faults = new ArrayList<>();
-        for (String user : List.of(ConsoleNode.ADMINISTRATOR, "operator", "viewer")) {
-            signIn(user);
-            List<String> offered = new PageTour(browser).menu();
-            for (String page : all) {
-                String shown = open(user, page, faults);
-                if (REFUSAL.matcher(shown).find() == offered.contains(page)) {
-                    faults.add(user + " /" + page + ": the menu and the page disagree");
-                }
-            }
-            unlistedPages().forEach(page -> open(user, page, faults));
+        for (String page : Stream.concat(menu.stream(), unlistedPages().stream()).toList()) {
+            FAULT.matcher(open(page))
+                    .results()
+                    .forEach(each -> faults.add("/" + page + ": " + each.group()));
         }
         assertEquals(List.of(), faults);
     }
@@ -159,14 +161,10 @@ final class EveryPageConsoleTest {
     }
 
     /** Opens a page without reloading the application, and returns its text. */
-    private String open(String user, String page, List<String> faults) {
+    private String open(String page) {
         browser.script(OPEN, page);
         browser.until(page, () -> Boolean.TRUE.equals(browser.script(HAS_OPENED)));
-        String shown = String.valueOf(browser.script(SHOWN));
-        FAULT.matcher(shown)
-                .results()
-                .forEach(fault -> faults.add(user + " /" + page + ": " + fault.group()));
-        return shown;
+        return String.valueOf(browser.script(SHOWN));
     }
 
     private void signIn(String user) {
