@@ -263,6 +263,7 @@ final class JmsMaster {
     private void maintain() {
         isMaintenanceDue = false;
         isMaintenanceUncommitted = true;
+        clients.collectAcknowledged();
         if (clock.monotonicNs() - lastTimeoutCheckNs >= TIMEOUT_CHECK_NS) {
             checkTimeouts();
         }

@@ -1,5 +1,7 @@
 package io.waystation.jms.link;
 
+import static java.util.Objects.requireNonNull;
+
 import io.waystation.jms.error.BrokerErrors;
 import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.WireException;
@@ -72,6 +74,7 @@ public final class BrokerLink {
     private volatile String resourceManagerId = "";
     private volatile String lossReason = "";
     private volatile boolean hasResponded;
+    private volatile @Nullable AcknowledgementSocket acknowledgements;
     private boolean acceptsBatches;
 
     /** The request whose response releases the one that is held back. */
@@ -160,6 +163,17 @@ public final class BrokerLink {
         try (Mutex.Hold hold = mutex.hold()) {
             return state.submit(operation, fields);
         }
+    }
+
+    /**
+     * Makes an acknowledgement survive a crash of the application, before its request is sent. The
+     * caller must not hold the mutex.
+     *
+     * @return false if that is not possible now, so that the request must be awaited
+     */
+    public boolean acknowledgeEarly(long[] deliveryIds) {
+        AcknowledgementSocket socket = acknowledgements;
+        return socket != null && socket.write(deliveryIds);
     }
 
     /**
@@ -259,13 +273,19 @@ public final class BrokerLink {
     }
 
     /** Resumes the link on a socket that has completed its handshake. */
-    void attach(RemotingChannel channel, String name, boolean hasExpired, boolean batches) {
+    void attach(
+            RemotingChannel channel,
+            AcknowledgementSocket second,
+            String name,
+            boolean hasExpired,
+            boolean batches) {
         try (Mutex.Hold hold = mutex.hold()) {
             if (hasEnded()) {
                 channel.close();
                 return;
             }
             state.attach(channel);
+            acknowledgements = second;
             resourceManagerId = name;
             acceptsBatches = batches;
             hasResponded = false;
@@ -299,6 +319,13 @@ public final class BrokerLink {
             state.end(reason);
             submitDeferred();
             listener.onProblem(BrokerErrors.toException(reason));
+        }
+    }
+
+    void heartbeatIfDue(long intervalMs) {
+        try (Mutex.Hold hold = mutex.hold()) {
+            state.heartbeatIfDue(intervalMs)
+                    .ifPresent(heartbeat -> requireNonNull(acknowledgements).check(heartbeat));
         }
     }
 
@@ -374,6 +401,7 @@ public final class BrokerLink {
         @Override
         public void onDetached(RemotingChannel channel, String reason) {
             lossReason = reason;
+            requireNonNull(acknowledgements).end();
             changed.signalAll();
             channel.close();
         }

@@ -68,8 +68,8 @@ public final class ConnectionUrl {
     private final Map<String, String> options = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
     private final int prefetch;
     private final int prefetchBytes;
-    private final boolean blocksOnAcknowledge;
-    private final boolean blocksOnNonPersistentSend;
+    private final Waiting acknowledgements;
+    private final Waiting nonPersistentSends;
     private final int connectTimeoutMs;
     private final long failoverTimeoutMs;
     private final long callTimeoutMs;
@@ -94,8 +94,8 @@ public final class ConnectionUrl {
         }
         prefetch = Math.max(1, number("prefetch", 256, 0, 10_000));
         prefetchBytes = number("prefetchBytes", 1 << 20, 1, 16 << 20);
-        blocksOnAcknowledge = flag("blockOnAcknowledge", true);
-        blocksOnNonPersistentSend = flag("blockOnNonPersistentSend", true);
+        acknowledgements = waiting("blockOnAcknowledge");
+        nonPersistentSends = waiting("blockOnNonPersistentSend");
         connectTimeoutMs = number("connectTimeoutMs", 10_000, 1, 3_600_000);
         failoverTimeoutMs = outageLimit("failoverTimeoutMs", UNLIMITED);
         // Whoever sets a failover timeout expects calls to wait for that long.
@@ -187,6 +187,13 @@ public final class ConnectionUrl {
         return Boolean.parseBoolean(text);
     }
 
+    private Waiting waiting(String name) {
+        if (!options.containsKey(name)) {
+            return Waiting.IF_NEEDED;
+        }
+        return flag(name, true) ? Waiting.ALWAYS : Waiting.NEVER;
+    }
+
     private long outageLimit(String name, long defaultMs) {
         if (!options.containsKey(name)) {
             return defaultMs;
@@ -239,14 +246,14 @@ public final class ConnectionUrl {
         return prefetch;
     }
 
-    /** Returns whether an acknowledgement outside a transaction waits for its commit. */
-    public boolean blocksOnAcknowledge() {
-        return blocksOnAcknowledge;
+    /** Returns when an acknowledgement outside a transaction waits for its commit. */
+    public Waiting acknowledgements() {
+        return acknowledgements;
     }
 
-    /** Returns whether a non-persistent send outside a transaction waits for its commit. */
-    public boolean blocksOnNonPersistentSend() {
-        return blocksOnNonPersistentSend;
+    /** Returns when a non-persistent send outside a transaction waits for its commit. */
+    public Waiting nonPersistentSends() {
+        return nonPersistentSends;
     }
 
     public boolean usesVendorSyntax() {

@@ -19,6 +19,7 @@ import io.waystation.wire.net.RemotingChannel;
 import io.waystation.wire.net.RemotingClient;
 import io.waystation.wire.net.RemotingOptions;
 import io.waystation.wire.net.RequestHandler;
+import io.waystation.wire.net.TlsOptions;
 
 import org.jspecify.annotations.Nullable;
 
@@ -65,6 +66,8 @@ final class Connector implements AutoCloseable {
     private static final long MASTER_ID = 0;
 
     private final RemotingClient client;
+    private final TlsOptions tls;
+    private final Optional<Credentials> credentials;
     private final BooleanSupplier isOverdue;
     private final List<String> nameServers;
 
@@ -88,6 +91,8 @@ final class Connector implements AutoCloseable {
             BooleanSupplier isOverdue)
             throws JMSException {
         this.isOverdue = isOverdue;
+        this.credentials = credentials;
+        tls = url.tls();
         nameServers = new ArrayList<>(url.nameServers());
         Collections.shuffle(nameServers);
         // Set the write buffer's high-water mark above the limit on in-flight request bytes, so
@@ -96,7 +101,7 @@ final class Connector implements AutoCloseable {
                 new RemotingOptions()
                         .writeHighBytes(4 * ResumableLink.IN_FLIGHT_BYTES_MAX)
                         .credentials(() -> credentials)
-                        .tls(url.tls());
+                        .tls(tls);
         client = new RemotingClient(SharedIoThreads.acquire(), handler, options);
     }
 
@@ -211,6 +216,11 @@ final class Connector implements AutoCloseable {
             opening.thenAccept(RemotingChannel::close);
             throw e;
         }
+    }
+
+    /** Returns the acknowledgement socket of a main socket, which opens when it is needed. */
+    AcknowledgementSocket secondSocket(RemotingChannel main, JmsFields identity) {
+        return new AcknowledgementSocket(main.remoteAddress(), tls, credentials, identity);
     }
 
     JmsFields call(RemotingChannel channel, RemotingCommand request, String master)

@@ -202,7 +202,7 @@ public final class LinkSupervisor {
             } else if (link.apply(ResumableLink::unresponsiveMs) > Connector.RESPONSE_TIMEOUT_MS) {
                 link.detach(socket, "The broker does not respond");
             } else {
-                link.run(state -> state.heartbeatIfDue(HEARTBEAT_INTERVAL_MS));
+                link.heartbeatIfDue(HEARTBEAT_INTERVAL_MS);
             }
         }
     }
@@ -285,8 +285,13 @@ public final class LinkSupervisor {
             if (hasExpired) {
                 restoreResources(socket);
             }
+            JmsFields identity =
+                    new JmsFields()
+                            .with(JmsField.CONNECTION, link.id())
+                            .with(JmsField.ATTEMPT, request.get(JmsField.ATTEMPT));
             link.attach(
                     socket,
+                    connector.secondSocket(socket, identity),
                     user + '@' + response.get(JmsField.NAME),
                     hasExpired,
                     response.is(JmsField.BATCH));

@@ -65,6 +65,11 @@ public final class Request extends QueuedRequest {
         return response().isDone();
     }
 
+    /** Returns the response, or no fields unless this request has succeeded. */
+    public JmsFields result() {
+        return isDone() && !hasFailed() ? response().join() : new JmsFields();
+    }
+
     public boolean hasFailed() {
         return response().isCompletedExceptionally();
     }

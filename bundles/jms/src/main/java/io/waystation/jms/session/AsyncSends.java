@@ -2,6 +2,7 @@ package io.waystation.jms.session;
 
 import io.waystation.jms.error.JmsExceptions;
 import io.waystation.jms.link.Mutex;
+import io.waystation.wire.jms.JmsProtocol;
 
 import java.util.concurrent.locks.Condition;
 import java.util.function.Consumer;
@@ -16,9 +17,6 @@ import javax.jms.Message;
  * (JMS 2.0, section 7.3). Thread-safe.
  */
 final class AsyncSends {
-
-    private static final int PENDING_MAX = 2_048;
-    private static final long PENDING_BYTES_MAX = 16 << 20;
 
     private final CallbackThread callbacks = new CallbackThread("waystation-jms-completion");
     private final Mutex mutex;
@@ -57,7 +55,8 @@ final class AsyncSends {
             callbacks.execute(() -> complete(confirmation, bytes, onSuccess, onFailure));
             pending++;
             pendingBytes += bytes;
-            while ((pending >= PENDING_MAX || pendingBytes >= PENDING_BYTES_MAX)
+            while ((pending >= JmsProtocol.UNCONFIRMED_SENDS_MAX
+                            || pendingBytes >= JmsProtocol.UNCONFIRMED_BYTES_MAX)
                     && !callbacks.isCurrent()) {
                 completed.awaitUninterruptibly();
             }
@@ -98,8 +97,12 @@ final class AsyncSends {
         }
     }
 
+    boolean isInListener() {
+        return callbacks.isCurrent();
+    }
+
     void checkNotInListener(String action) throws IllegalStateException {
-        if (callbacks.isCurrent()) {
+        if (isInListener()) {
             throw new IllegalStateException("A CompletionListener must not " + action);
         }
     }

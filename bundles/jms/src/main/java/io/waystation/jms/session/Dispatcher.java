@@ -111,6 +111,10 @@ final class Dispatcher {
         return new ArrayList<>(consumers);
     }
 
+    boolean hasPrefetched() {
+        return consumers.stream().anyMatch(consumer -> !consumer.buffer.isEmpty());
+    }
+
     boolean isShutDown() {
         return isShutDown;
     }

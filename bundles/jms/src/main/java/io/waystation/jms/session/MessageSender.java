@@ -4,6 +4,7 @@ import io.waystation.jms.destination.ParsedDestination;
 import io.waystation.jms.error.BrokerErrors;
 import io.waystation.jms.error.JmsExceptions;
 import io.waystation.jms.link.BrokerLink;
+import io.waystation.jms.link.Waiting;
 import io.waystation.jms.message.MessageCodec;
 import io.waystation.jms.message.WaystationMessage;
 import io.waystation.wire.jms.JmsAddress;
@@ -48,7 +49,8 @@ final class MessageSender {
 
     /**
      * Sends a message. If there is no completion listener, waits until the message has been stored
-     * or added to the transaction, unless it is non-persistent and the URL says not to.
+     * or added to the transaction, unless it is non-persistent and has credit, or the URL says not
+     * to.
      */
     void send(
             Destination destination,
@@ -56,6 +58,11 @@ final class MessageSender {
             SendOptions options,
             @Nullable CompletionListener completion)
             throws JMSException {
+        if (work.credit.hasFailure() && !asyncSends.isInListener()) {
+            // One exception then stands for all sends that were unconfirmed.
+            asyncSends.awaitBefore("send");
+            work.credit.throwFailure();
+        }
         ParsedDestination parsed = connection.syntax.parse(destination);
         List<JmsAddress> targets = parsed.targets();
         if (message == null) {
@@ -69,50 +76,75 @@ final class MessageSender {
             }
         }
         JmsFields envelope = envelope(message, destination, parsed, options);
-        boolean awaits = completion == null && mustAwait(message);
+        Waiting waiting = completion == null ? waitingFor(message) : Waiting.NEVER;
         byte[] body = envelope.get(JmsField.BODY, new byte[0]);
         checkSize("body", body.length, JmsProtocol.BODY_BYTES_MAX);
-        JmsExceptions.Action confirmation = () -> {};
-        int pendingBytes = body.length;
         if (body.length > JmsProtocol.CHUNK_BYTES_MAX / targets.size()) {
             sendInChunks(message, envelope, body, targets);
-        } else {
-            List<byte[]> copies = new ArrayList<>(targets.size());
-            for (JmsAddress target : targets) {
-                copies.add(
-                        encode(
-                                MessageCodec.address(envelope, message, target),
-                                body.length,
-                                targets.size()));
+            if (completion != null) {
+                asyncSends.add(() -> {}, body.length, message, completion);
             }
-            pendingBytes = copies.get(0).length * copies.size();
-            // Send to a temporary destination immediately instead of buffering until the commit. If
-            // the
-            // destination's owner has disconnected, only this send fails, not the whole
-            // transaction.
-            confirmation = work.send(copies, !hasTemporary, awaits);
+            return;
         }
+        List<byte[]> copies = new ArrayList<>(targets.size());
+        for (JmsAddress target : targets) {
+            copies.add(
+                    encode(
+                            MessageCodec.address(envelope, message, target),
+                            body.length,
+                            targets.size()));
+        }
+        int bytes = copies.get(0).length * copies.size();
+        SendCredit.Claim claim =
+                waiting == Waiting.IF_NEEDED && mayUseCredit(targets)
+                        ? work.credit.claim(targets.get(0))
+                        : null;
+        boolean isCredited = claim != null && claim.isCovered;
+        boolean awaits = waiting != Waiting.NEVER && !isCredited;
+        // A send to a temporary destination is not buffered until the commit. If the destination's
+        // owner has disconnected, only this send then fails, not the whole transaction.
+        JmsExceptions.Action confirmation = work.send(copies, !hasTemporary, awaits, claim);
         if (awaits || work.isTransacted()) {
             confirmation.run();
             confirmation = () -> {};
         }
+        // The application may reuse the message, which then has another id.
+        String id = message.getJMSMessageID();
         if (completion != null) {
-            asyncSends.add(confirmation, pendingBytes, message, completion);
+            asyncSends.add(counted(confirmation), bytes, message, completion);
+        } else if (isCredited) {
+            asyncSends.add(confirmation, bytes, () -> {}, e -> work.credit.fail(id, e));
         } else if (!awaits) {
-            // The application may reuse the message, which then has another id.
-            String action = "The send of " + message.getJMSMessageID();
             asyncSends.add(
-                    confirmation,
-                    pendingBytes,
+                    counted(confirmation),
+                    bytes,
                     () -> {},
-                    e -> connection.lateFailures.add(action, e));
+                    e -> connection.lateFailures.add("The send of " + id, e));
         }
     }
 
-    private boolean mustAwait(Message stamped) throws JMSException {
-        return connection.url.blocksOnNonPersistentSend()
-                || work.isTransacted()
-                || stamped.getJMSDeliveryMode() == DeliveryMode.PERSISTENT;
+    private Waiting waitingFor(Message stamped) throws JMSException {
+        return work.isTransacted() || stamped.getJMSDeliveryMode() == DeliveryMode.PERSISTENT
+                ? Waiting.ALWAYS
+                : connection.url.nonPersistentSends();
+    }
+
+    private boolean mayUseCredit(List<JmsAddress> targets) {
+        return targets.size() == 1
+                && link.isConnected()
+                && !asyncSends.isInListener()
+                && !ReceivingThreads.includeCurrent();
+    }
+
+    private JmsExceptions.Action counted(JmsExceptions.Action confirmation) {
+        connection.unawaitedSends.incrementAndGet();
+        return () -> {
+            try {
+                confirmation.run();
+            } finally {
+                connection.unawaitedSends.decrementAndGet();
+            }
+        };
     }
 
     /** Sets a message's headers, and returns its envelope for the destination's first target. */
@@ -188,7 +220,7 @@ final class MessageSender {
                 }
                 upload.with(JmsField.BODY, null);
             }
-            work.send(copies, false, true).run();
+            work.send(copies, false, true, null).run();
         } catch (JMSException e) {
             // Tell the broker to discard the partial uploads, by sending chunks without a body.
             uploads.forEach(upload ->

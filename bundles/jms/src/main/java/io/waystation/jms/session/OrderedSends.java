@@ -7,6 +7,7 @@ import io.waystation.jms.error.JmsExceptions;
 import io.waystation.jms.link.BrokerLink;
 import io.waystation.jms.link.Mutex;
 import io.waystation.jms.link.Request;
+import io.waystation.wire.jms.JmsAddress;
 import io.waystation.wire.jms.JmsError;
 import io.waystation.wire.jms.JmsField;
 import io.waystation.wire.jms.JmsFields;
@@ -18,8 +19,10 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.locks.Condition;
 import java.util.function.BooleanSupplier;
 
@@ -39,6 +42,7 @@ final class OrderedSends {
     private static final int BATCH_BYTES_MAX = 60_000;
 
     private final BrokerLink link;
+    private final SendCredit credit;
     private final BooleanSupplier isClosing;
     private final Condition changed;
 
@@ -55,6 +59,7 @@ final class OrderedSends {
 
     private static final class Send {
         final List<byte[]> envelopes;
+        final SendCredit.@Nullable Claim claim;
         final long startNs = System.nanoTime();
 
         /** The latest attempt; null before the first. */
@@ -64,8 +69,9 @@ final class OrderedSends {
         boolean isFinal;
         long nextAttemptNs = startNs;
 
-        Send(List<byte[]> envelopes) {
+        Send(List<byte[]> envelopes, SendCredit.@Nullable Claim claim) {
             this.envelopes = envelopes;
+            this.claim = claim;
         }
     }
 
@@ -74,7 +80,8 @@ final class OrderedSends {
      *
      * @param isClosing returns whether the session is being closed; called with the mutex held
      */
-    OrderedSends(BrokerLink link, BooleanSupplier isClosing) {
+    OrderedSends(BrokerLink link, SendCredit credit, BooleanSupplier isClosing) {
+        this.credit = credit;
         this.link = link;
         this.isClosing = isClosing;
         changed = link.mutex().newCondition();
@@ -87,7 +94,8 @@ final class OrderedSends {
      *     session closes. An asynchronous one does not, because closing must wait for it
      * @return an action that waits for the outcome
      */
-    JmsExceptions.Action start(List<byte[]> envelopes, boolean isSynchronous) {
+    JmsExceptions.Action start(
+            List<byte[]> envelopes, boolean isSynchronous, SendCredit.@Nullable Claim claim) {
         int bytes = 0;
         for (byte[] envelope : envelopes) {
             bytes += envelope.length;
@@ -97,7 +105,7 @@ final class OrderedSends {
             link.submitDeferred();
         }
         Send previous = open.peekLast();
-        Send send = new Send(envelopes);
+        Send send = new Send(envelopes, claim);
         open.add(send);
         if (previous != null && previous.needsAttempt) {
             return () -> await(send, isSynchronous);
@@ -163,12 +171,22 @@ final class OrderedSends {
 
     private void submit(List<Send> sends, @Nullable Send previous) {
         List<byte[]> envelopes = new ArrayList<>(sends.size());
-        sends.forEach(send -> envelopes.addAll(send.envelopes));
+        Set<JmsAddress> claimed = new HashSet<>();
+        boolean isCredited = true;
+        for (Send send : sends) {
+            envelopes.addAll(send.envelopes);
+            if (send.claim != null) {
+                claimed.add(send.claim.destination);
+            }
+            isCredited &= send.claim != null && send.claim.isCovered;
+        }
         Long after = previous == null ? null : requireNonNull(previous.request).sequence();
         JmsFields fields =
                 new JmsFields()
                         .with(JmsField.MESSAGES, envelopes)
                         .with(JmsField.BATCH, sends.size() > 1 ? true : null)
+                        .with(JmsField.CREDIT, claimed.isEmpty() ? null : true)
+                        .with(JmsField.CREDITED, isCredited ? true : null)
                         .with(JmsField.AFTER, after)
                         .with(JmsField.BLOCKED_MS, BlockedRequests.waitedMs(sends.get(0).startNs));
         Request request = link.submit(JmsOperation.SEND, fields);
@@ -176,7 +194,11 @@ final class OrderedSends {
             send.request = request;
             send.needsAttempt = false;
         }
-        request.whenDone(() -> onResponse(sends, request, previous == null));
+        request.whenDone(() -> {
+            claimed.forEach(destination ->
+                    credit.update(destination, request.result().is(JmsField.CREDIT)));
+            onResponse(sends, request, previous == null);
+        });
     }
 
     private void onResponse(List<Send> sends, Request request, boolean wasFirst) {

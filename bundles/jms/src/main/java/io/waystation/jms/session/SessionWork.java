@@ -7,11 +7,15 @@ import io.waystation.jms.error.JmsExceptions;
 import io.waystation.jms.link.BrokerLink;
 import io.waystation.jms.link.Mutex;
 import io.waystation.jms.link.Request;
+import io.waystation.jms.link.Waiting;
 import io.waystation.wire.jms.JmsField;
 import io.waystation.wire.jms.JmsFields;
 import io.waystation.wire.jms.JmsOperation;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongFunction;
 
@@ -26,12 +30,15 @@ import javax.jms.TransactionRolledBackException;
  */
 final class SessionWork {
 
+    final SendCredit credit = new SendCredit();
     private final BrokerLink link;
     private final Dispatcher dispatcher;
     private final OrderedSends sends;
     private final BlockedRequests blocked;
     private final LazyAcknowledgements lazy;
-    private final boolean blocksOnAcknowledge;
+    private final Waiting waiting;
+    private final AtomicInteger unawaitedSends;
+    private final ReceivingThreads receivers = new ReceivingThreads();
     private UnitOfWork current = new UnitOfWork();
 
     /**
@@ -46,14 +53,23 @@ final class SessionWork {
         link = connection.link;
         this.dispatcher = dispatcher;
         this.mode = mode;
-        sends = new OrderedSends(link, dispatcher::isShutDown);
+        sends = new OrderedSends(link, credit, dispatcher::isShutDown);
         blocked = new BlockedRequests(link.mutex());
-        blocksOnAcknowledge = connection.url.blocksOnAcknowledge();
+        waiting = connection.url.acknowledgements();
+        unawaitedSends = connection.unawaitedSends;
         lazy =
                 mode == Session.DUPS_OK_ACKNOWLEDGE
                         ? LazyAcknowledgements.dupsOk(link)
-                        : LazyAcknowledgements.prompt(
-                                link, e -> connection.lateFailures.add("An acknowledgement", e));
+                        : LazyAcknowledgements.prompt(link, e -> report(connection, e));
+    }
+
+    /** That the broker has taken a message back concerns no application that leaves it to us. */
+    private void report(WaystationConnection connection, JMSException failure) {
+        boolean isRedelivered =
+                failure instanceof IllegalStateException || BrokerErrors.isOutcomeUnknown(failure);
+        if (waiting == Waiting.NEVER || !isAutomatic() || !isRedelivered) {
+            connection.lateFailures.add("An acknowledgement", failure);
+        }
     }
 
     boolean isTransacted() {
@@ -69,16 +85,21 @@ final class SessionWork {
      *
      * @param mayBuffer whether the client may hold the message back until the commit
      * @param isSynchronous whether the application waits for the outcome
+     * @param claim the send's request for credit, if it has one
      * @return an action that waits until the message is accepted; in a transaction, run it only
      *     once
      */
-    JmsExceptions.Action send(List<byte[]> envelopes, boolean mayBuffer, boolean isSynchronous)
+    JmsExceptions.Action send(
+            List<byte[]> envelopes,
+            boolean mayBuffer,
+            boolean isSynchronous,
+            SendCredit.@Nullable Claim claim)
             throws JMSException {
         try (Mutex.Hold hold = link.mutex().hold()) {
             link.checkUsable();
             checkNotAborted();
             if (!isTransacted()) {
-                return sends.start(envelopes, isSynchronous);
+                return sends.start(envelopes, isSynchronous, claim);
             }
             if (mayBuffer && current.buffer(envelopes)) {
                 return () -> {};
@@ -95,6 +116,7 @@ final class SessionWork {
 
     /** Adds a message to the current unit of work, just before it is passed to the application. */
     void addDelivery(JmsFields delivery) {
+        receivers.addCurrent();
         try (Mutex.Hold hold = link.mutex().hold()) {
             current.addDelivery(delivery);
         }
@@ -109,6 +131,7 @@ final class SessionWork {
         // Use a separate unit of work, because the current one may hold a message that a listener
         // is still processing.
         UnitOfWork received = new UnitOfWork();
+        receivers.addCurrent();
         received.addDelivery(delivery);
         try (Mutex.Hold hold = link.mutex().hold()) {
             if (isAborted) {
@@ -136,14 +159,14 @@ final class SessionWork {
     }
 
     private boolean settle(UnitOfWork unit, boolean isLastBuffered) throws JMSException {
-        if (mode == Session.DUPS_OK_ACKNOWLEDGE || !blocksOnAcknowledge) {
+        if (mode == Session.DUPS_OK_ACKNOWLEDGE || needNotWait(unit)) {
             try (Mutex.Hold hold = link.mutex().hold()) {
                 lazy.add(unit, isLastBuffered);
             }
             return true;
         }
         try {
-            awaitAll(unit.acknowledge(link));
+            acknowledgeAndWait(unit);
             return true;
         } catch (IllegalStateException takenBack) {
             return false;
@@ -157,6 +180,23 @@ final class SessionWork {
         }
     }
 
+    private boolean needNotWait(UnitOfWork unit) {
+        // The second socket could overtake the sends that forward these messages.
+        return waiting == Waiting.NEVER
+                || (waiting == Waiting.IF_NEEDED
+                        && unawaitedSends.get() == 0
+                        && link.acknowledgeEarly(unit.deliveryIds()));
+    }
+
+    private void acknowledgeAndWait(UnitOfWork unit) throws JMSException {
+        List<Request> requests;
+        try (Mutex.Hold hold = link.mutex().hold()) {
+            lazy.flush();
+            requests = unit.acknowledge(link);
+        }
+        awaitAll(requests);
+    }
+
     /** Sends the acknowledgements that are held for a batch. The caller holds the mutex. */
     void flushLazyAcknowledgements() {
         lazy.flush();
@@ -168,14 +208,21 @@ final class SessionWork {
     }
 
     void acknowledge(UnitOfWork unit) throws JMSException {
-        if (blocksOnAcknowledge) {
-            awaitAll(unit.acknowledge(link));
+        // Until now, this thread may have forwarded the messages on credit.
+        boolean mayHaveCredit = receivers.addCurrent() && waiting == Waiting.IF_NEEDED;
+        if (mayHaveCredit || !needNotWait(unit)) {
+            acknowledgeAndWait(unit);
             return;
         }
         try (Mutex.Hold hold = link.mutex().hold()) {
             link.checkUsable();
-            lazy.add(unit, true);
+            lazy.add(unit, waiting == Waiting.NEVER || !dispatcher.hasPrefetched());
         }
+    }
+
+    /** Ends the session's effect on the threads that have received in it. */
+    void close() {
+        receivers.close();
     }
 
     /** Commits a unit of work obtained from {@link #takeCurrent}. */

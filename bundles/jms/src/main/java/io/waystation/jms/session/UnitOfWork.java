@@ -53,6 +53,10 @@ final class UnitOfWork {
         return single;
     }
 
+    long[] deliveryIds() {
+        return idsBetween(0, deliveryIds.size());
+    }
+
     int deliveryCount() {
         return deliveryIds.size();
     }
@@ -115,7 +119,8 @@ final class UnitOfWork {
 
     /** Returns this unit of work as the fields of a {@code COMMIT} or {@code XA_END} request. */
     JmsFields toFields() {
-        return idsBetween(0, deliveryIds.size())
+        return new JmsFields()
+                .with(JmsField.DELIVERY_IDS, deliveryIds())
                 .with(JmsField.TRANSACTION, transactionNumber)
                 .with(JmsField.COUNT, staged)
                 .with(JmsField.MESSAGES, buffered);
@@ -140,14 +145,17 @@ final class UnitOfWork {
         List<Request> requests = new ArrayList<>();
         for (int from = 0; from < deliveryIds.size(); from += JmsProtocol.LIST_SIZE_MAX) {
             int to = Math.min(deliveryIds.size(), from + JmsProtocol.LIST_SIZE_MAX);
-            requests.add(link.submit(operation, idsBetween(from, to)));
+            requests.add(
+                    link.submit(
+                            operation,
+                            new JmsFields().with(JmsField.DELIVERY_IDS, idsBetween(from, to))));
         }
         return requests;
     }
 
-    private JmsFields idsBetween(int from, int to) {
+    private long[] idsBetween(int from, int to) {
         long[] ids = new long[to - from];
         Arrays.setAll(ids, i -> deliveryIds.get(from + i));
-        return new JmsFields().with(JmsField.DELIVERY_IDS, ids);
+        return ids;
     }
 }

@@ -16,12 +16,14 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 
 import javax.jms.ConnectionConsumer;
 import javax.jms.ConnectionMetaData;
@@ -57,6 +59,9 @@ public class WaystationConnection implements QueueConnection, TopicConnection {
      * mutex.
      */
     final Map<Long, PrefetchBuffer> buffers = new HashMap<>();
+
+    /** Counts the unconfirmed sends for which the application has chosen not to wait. */
+    final AtomicInteger unawaitedSends = new AtomicInteger();
 
     private final Domain domain;
     private final List<WaystationSession> sessions = new CopyOnWriteArrayList<>();
@@ -301,14 +306,18 @@ public class WaystationConnection implements QueueConnection, TopicConnection {
             // any session of the connection.
             sessions.forEach(session -> session.dispatcher.beginShutdown());
             sessions.forEach(session -> session.dispatcher.shutDown());
-            for (WaystationSession session : sessions) {
+            List<WaystationSession> closing = new ArrayList<>(sessions);
+            for (WaystationSession session : closing) {
                 try {
-                    session.close();
+                    session.release();
                 } catch (JMSException e) {
                     LOG.warn("Failed to close a session; disconnecting frees its resources", e);
                 }
             }
             supervisor.close();
+            for (WaystationSession session : closing) {
+                session.work.credit.throwFailure();
+            }
         } finally {
             closed.complete(true);
         }
@@ -396,9 +405,7 @@ public class WaystationConnection implements QueueConnection, TopicConnection {
         public void onTick() {
             long nowNs = System.nanoTime();
             buffers.values().forEach(buffer -> buffer.giveBackIfStale(nowNs));
-            if (!url.blocksOnAcknowledge()) {
-                sessions.forEach(session -> session.work.tick());
-            }
+            sessions.forEach(session -> session.work.tick());
         }
 
         @Override

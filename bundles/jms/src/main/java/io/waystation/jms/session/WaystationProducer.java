@@ -164,6 +164,7 @@ public final class WaystationProducer extends SendOptions implements QueueSender
     public void close() throws JMSException {
         session.asyncSends.awaitBefore("close its own producer");
         isClosed = true;
+        session.work.credit.throwFailure();
     }
 
     @Override

@@ -381,12 +381,19 @@ public class WaystationSession implements QueueSession, TopicSession {
 
     @Override
     public void close() throws JMSException {
+        release();
+        work.credit.throwFailure();
+    }
+
+    /** Closes the session, without reporting a send that has failed on credit. */
+    void release() throws JMSException {
         checkNotInListener("close its own session");
         dispatcher.shutDown();
         asyncSends.awaitBefore("close its own session");
         List<Request> requests = new ArrayList<>();
         try (Mutex.Hold hold = connection.link.mutex().hold()) {
             isClosed = true;
+            work.close();
             if (!hasOpenBranch()) {
                 requests.addAll(work.beginRollback(work.takeCurrent()));
             }

@@ -277,6 +277,22 @@ public final class JmsField<T> {
     public static final JmsField<Boolean> CONVERT_STRINGS =
             define(126, "CONVERT_STRINGS", FieldType.FLAG);
 
+    /** How many ids the broker has read from the connection's acknowledgement socket. */
+    public static final JmsField<Long> ACKNOWLEDGED = define(127, "ACKNOWLEDGED", FieldType.LONG);
+
+    /**
+     * True in a {@code SEND} that asks for credit, and in its response if each of its destinations
+     * has room for a session's {@linkplain JmsProtocol#UNCONFIRMED_SENDS_MAX unconfirmed sends}.
+     */
+    public static final JmsField<Boolean> CREDIT = define(128, "CREDIT", FieldType.FLAG);
+
+    /**
+     * True in a {@code SEND} that has returned to the application on credit. It may exceed its
+     * destinations' limits by a bounded amount, and beyond that is {@link JmsError#BLOCKED}
+     * whatever the policy is.
+     */
+    public static final JmsField<Boolean> CREDITED = define(129, "CREDITED", FieldType.FLAG);
+
     /** In an envelope, the name of the protocol that can read {@link #ORIGINAL}. */
     public static final JmsField<String> PROTOCOL = define(17, "PROTOCOL", FieldType.TEXT);
 

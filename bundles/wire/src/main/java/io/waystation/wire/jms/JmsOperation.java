@@ -30,7 +30,10 @@ public enum JmsOperation {
      */
     CONNECT(21000, false),
 
-    /** Keeps the connection alive. Send it every few seconds. */
+    /**
+     * Keeps the connection alive. Send it every few seconds. While the connection has an
+     * acknowledgement socket, the response has {@code ACKNOWLEDGED}.
+     */
     HEARTBEAT(21001, false),
 
     /**
@@ -65,6 +68,9 @@ public enum JmsOperation {
      *
      * <p>A send outside a transaction may have {@code STREAM} and {@code TOKEN}. If the stream's
      * last successful send had the same token, it succeeds and stores nothing.
+     *
+     * <p>{@code CREDIT} asks whether further sends to these destinations need not wait. Those then
+     * have {@code CREDITED}.
      *
      * <p>A gateway may set {@code MUST_WAIT}, {@code MAY_EXCEED} and {@code UNLIMITED}. From
      * feature level 7, several messages may name the same {@code UPLOAD}, whose body is then stored
@@ -241,7 +247,15 @@ public enum JmsOperation {
      * DESTINATION}, {@code SELECTOR}, {@code SHARED} and {@code NO_LOCAL}. This request, {@link
      * #OPEN_CONSUMER} and {@link #UNSUBSCRIBE} may set {@code GLOBAL}.
      */
-    DESCRIBE_SUBSCRIPTION(21030, false);
+    DESCRIBE_SUBSCRIPTION(21030, false),
+
+    /**
+     * Makes a second socket the <em>acknowledgement socket</em> of the connection in {@code
+     * CONNECTION}, whose main socket has the given {@code ATTEMPT}. After the response it carries
+     * only delivery ids of eight bytes each, which the client also sends in {@link #ACKNOWLEDGE}.
+     * If the connection ends first, the broker acknowledges those that it still holds.
+     */
+    OPEN_ACKNOWLEDGEMENTS(21031, false);
 
     private static final JmsOperation[] ALL = values();
 

@@ -71,6 +71,12 @@ public final class JmsProtocol {
      */
     public static final long OUTCOME_RETENTION_MS = 24 * 3_600_000L;
 
+    /** The number of a session's unconfirmed sends at which it waits. */
+    public static final int UNCONFIRMED_SENDS_MAX = 2_048;
+
+    /** The size of a session's unconfirmed sends at which it waits. */
+    public static final int UNCONFIRMED_BYTES_MAX = 16 << 20;
+
     /** The number of streams per connection whose last token the broker retains. */
     public static final int STREAMS_MAX = 4096;
 

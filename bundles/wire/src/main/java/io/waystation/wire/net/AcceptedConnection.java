@@ -13,4 +13,10 @@ public interface AcceptedConnection extends RemotingChannel {
 
     /** Returns whether a node opened the connection for a client; see {@link RelayKey}. */
     boolean isRelayed();
+
+    /**
+     * Makes this the end of a {@link NumberSocket}, on which no further frame arrives. Only the
+     * handler of a request may call it.
+     */
+    NumberReader readNumbers();
 }

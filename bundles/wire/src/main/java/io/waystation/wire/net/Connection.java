@@ -73,6 +73,9 @@ final class Connection extends ChannelInboundHandlerAdapter implements AcceptedC
     /** Set on the I/O thread before the connection is published. */
     private @Nullable FrameSender sender;
 
+    /** Takes all further bytes instead of the frame decoder, if it is set. */
+    private @Nullable NumberReader numbers;
+
     private volatile boolean closed;
     private boolean reading;
     private boolean hasReceivedNothing = true;
@@ -119,7 +122,11 @@ final class Connection extends ChannelInboundHandlerAdapter implements AcceptedC
         try {
             enforceTls();
             if (!closed) {
-                frameDecoder.read(context.alloc(), in);
+                if (numbers == null) {
+                    frameDecoder.read(context.alloc(), in);
+                } else {
+                    numbers.add(in);
+                }
                 watchdog.received(length, frameDecoder.partialBytes() > 0);
                 flow.received(frameDecoder.partialBytes());
             }
@@ -142,6 +149,15 @@ final class Connection extends ChannelInboundHandlerAdapter implements AcceptedC
     public void channelReadComplete(ChannelHandlerContext context) {
         reading = false;
         flush();
+        if (numbers != null) {
+            numbers.pause();
+        }
+    }
+
+    @Override
+    public NumberReader readNumbers() {
+        numbers = new NumberReader(this);
+        return numbers;
     }
 
     void acceptedAsPlaintext() {

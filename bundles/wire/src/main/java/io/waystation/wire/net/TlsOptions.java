@@ -2,7 +2,9 @@ package io.waystation.wire.net;
 
 import org.jspecify.annotations.Nullable;
 
+import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.NoSuchAlgorithmException;
@@ -16,6 +18,7 @@ import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
 
 /**
@@ -182,17 +185,36 @@ public final class TlsOptions {
                         ? requesting.orElseGet(context).createSSLEngine()
                         : context.get().createSSLEngine(server.getHostString(), server.getPort());
         engine.setUseClientMode(server != null);
-        SSLParameters parameters = engine.getSSLParameters();
+        SSLParameters parameters = restrict(engine.getSSLParameters(), server != null);
+        parameters.setWantClientAuth(requesting.isPresent());
+        engine.setSSLParameters(parameters);
+        return engine;
+    }
+
+    /** Returns a client's connected socket with TLS on top, or as it is if TLS is disabled. */
+    Socket secure(Socket plain, InetSocketAddress server) throws IOException {
+        if (mode() == TlsMode.DISABLED) {
+            return plain;
+        }
+        SSLSocket socket =
+                (SSLSocket)
+                        context.get()
+                                .getSocketFactory()
+                                .createSocket(
+                                        plain, server.getHostString(), server.getPort(), true);
+        socket.setSSLParameters(restrict(socket.getSSLParameters(), true));
+        return socket;
+    }
+
+    private SSLParameters restrict(SSLParameters parameters, boolean isClient) {
         parameters.setProtocols(
                 Stream.of(parameters.getProtocols())
                         .filter(PROTOCOLS::contains)
                         .toArray(String[]::new));
-        if (server != null && verifiesHost) {
+        if (isClient && verifiesHost) {
             parameters.setEndpointIdentificationAlgorithm("HTTPS");
         }
-        parameters.setWantClientAuth(requesting.isPresent());
-        engine.setSSLParameters(parameters);
-        return engine;
+        return parameters;
     }
 
     private static SSLContext defaultContext() {

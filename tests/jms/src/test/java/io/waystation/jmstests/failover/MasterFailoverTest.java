@@ -28,6 +28,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 import javax.jms.DeliveryMode;
 import javax.jms.JMSConsumer;
@@ -79,33 +80,35 @@ class MasterFailoverTest {
 
     @Tag("full")
     @Tag("jms")
-    @Test
-    void aClientThatDoesNotBlockLosesAndRepeatsNothing() throws Exception {
+    @ParameterizedTest
+    @CsvSource({"'', 20", "blockOnAcknowledge=false&blockOnNonPersistentSend=false, 3"})
+    void aClientThatDoesNotBlockLosesAndRepeatsNothing(String options, int kills) throws Exception {
         try (TestCluster cluster = new TestCluster(PROCESS, 1, "sync", Map.of()).start()) {
-            String url = cluster.url() + "?blockOnAcknowledge=false&blockOnNonPersistentSend=false";
+            String url = cluster.url() + "?" + options;
             try (JMSContext receiver = new WaystationConnectionFactory(url).createContext();
-                    JMSContext sender = receiver.createContext(JMSContext.AUTO_ACKNOWLEDGE)) {
+                    JMSContext sender = receiver.createContext(JMSContext.AUTO_ACKNOWLEDGE);
+                    ExecutorService thread = Executors.newSingleThreadExecutor()) {
                 receiver.setExceptionListener(problems::add);
                 JMSConsumer consumer = receiver.createConsumer(IN);
                 JMSProducer producer =
                         sender.createProducer().setDeliveryMode(DeliveryMode.NON_PERSISTENT);
-                for (int kill = 0; kill < 3; kill++) {
+                for (int kill = 0; kill < kills; kill++) {
                     cluster.cluster().start(TestCluster.LIMIT);
                     cluster.cluster().awaitInSync(TestCluster.LIMIT);
                     String master = cluster.writableMaster().node();
-                    for (int number = 0; number < 3_000; number++) {
-                        producer.send(IN, number);
-                        if (number >= 1_000) {
-                            assertEquals(
-                                    number - 1_000, consumer.receiveBody(Integer.class, WAIT_MS));
-                        }
+                    AtomicBoolean isKilled = new AtomicBoolean();
+                    // A thread that also receives would wait for its sends.
+                    Future<Integer> sent = thread.submit(() -> sendUntil(producer, isKilled));
+                    int count = 0;
+                    for (int number;
+                            (number = consumer.receiveBody(Integer.class, WAIT_MS)) >= 0; ) {
+                        assertEquals(count++, number);
                         if (number == 2_000) {
                             cluster.cluster().kill(master);
+                            isKilled.set(true);
                         }
                     }
-                    for (int number = 2_000; number < 3_000; number++) {
-                        assertEquals(number, consumer.receiveBody(Integer.class, WAIT_MS));
-                    }
+                    assertEquals(sent.get(), count);
                 }
             }
             try (JMSContext observer = new WaystationConnectionFactory(url).createContext()) {
@@ -113,6 +116,16 @@ class MasterFailoverTest {
             }
             assertEquals(List.of(), problems);
         }
+    }
+
+    /** Ends with the number -1, and returns how many others it has sent. */
+    private static int sendUntil(JMSProducer producer, AtomicBoolean isKilled) {
+        int count = 0;
+        while (!isKilled.get() && count < 100_000) {
+            producer.send(IN, count++);
+        }
+        producer.send(IN, -1);
+        return count;
     }
 
     private void run(String strategy, int groups, Fault... faults) throws Exception {

@@ -16,11 +16,15 @@ import org.junit.jupiter.api.io.TempDir;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Future;
 
 import javax.jms.ConnectionFactory;
+import javax.jms.DeliveryMode;
 import javax.jms.JMSSecurityException;
 import javax.jms.JMSSecurityRuntimeException;
 import javax.jms.MessageConsumer;
+import javax.jms.MessageProducer;
 import javax.jms.Queue;
 import javax.jms.Session;
 
@@ -79,5 +83,23 @@ class AccessControlTest extends JmsFixture {
                     }
                 });
         assertThrows(JMSSecurityException.class, consumer::receive);
+
+        // This thread has not received, so its non-persistent sends soon stop waiting.
+        MessageProducer producer = shop.createProducer(orders);
+        producer.setDeliveryMode(DeliveryMode.NON_PERSISTENT);
+        CountDownLatch sent = new CountDownLatch(1_000);
+        Future<?> flood =
+                inBackground(() ->
+                        assertThrows(
+                                JMSSecurityException.class,
+                                () -> {
+                                    try (producer) { while (!Thread.interrupted()) {
+ producer.send(shop.createMessage());
+ sent.countDown();
+ } }
+                                }));
+        sent.await();
+        cluster.commandAsAdministrator("client-user", "change", "shop", "--topic", "ORDERS*=SUB");
+        flood.get();
     }
 }

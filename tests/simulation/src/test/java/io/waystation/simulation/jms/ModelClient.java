@@ -72,6 +72,7 @@ final class ModelClient {
     long lastDelivery;
     private long lastConsumer;
     private long offlineUntilNs;
+    private boolean isKilled;
 
     /** Until this time, the socket accepts no deliveries. */
     long fullUntilNs;
@@ -243,12 +244,27 @@ final class ModelClient {
         socket.close();
     }
 
+    /** Ends the application. Its requests that are still in transit are lost. */
+    void kill() {
+        isKilled = true;
+        node.clients.remove(this);
+        dropSocket();
+    }
+
+    /** Returns the request that opens an acknowledgement socket for the current main socket. */
+    JmsFields identity() {
+        return fields(CONNECTION, id).with(ATTEMPT, attempt);
+    }
+
     void disconnectFor(long ms) {
         offlineUntilNs = node.loop.nowNs() + TimeUnit.MILLISECONDS.toNanos(ms);
         dropSocket();
     }
 
     private void reconnect() {
+        if (isKilled) {
+            return;
+        }
         socket = new Socket();
         JmsFields request =
                 fields(CONNECTION, id)

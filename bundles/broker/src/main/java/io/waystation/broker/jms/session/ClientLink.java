@@ -41,6 +41,14 @@ public interface ClientLink {
     /** Names the JMS client id of the socket's connection, for operators to see. */
     default void identify(String clientId) {}
 
+    /**
+     * Returns the delivery ids that have arrived since the last call, if this is an acknowledgement
+     * socket. One that the client has closed stays open until its last id can be taken.
+     */
+    default long[] takeAcknowledged() {
+        return new long[0];
+    }
+
     /** Closes the socket, so that the client reconnects and repeats its unanswered requests. */
     void close();
 }

@@ -52,6 +52,8 @@ public final class ClientRequests {
     private final XaBranches branches;
     private final RequestOutcomes outcomes;
     private final TemporaryDestinations temporaries;
+    private final EarlyAcknowledgements early;
+    private final SendCredits credits;
     private final Connections connections;
 
     /**
@@ -80,7 +82,10 @@ public final class ClientRequests {
         transactions = new Transactions(store, publisher, fanOut, deliveries);
         branches = new XaBranches(store.rows(), transactions, store.clock());
         outcomes = new RequestOutcomes(store.rows());
-        connections = new Connections(store.rows(), store.clock(), outcomes, new Resources());
+        early = new EarlyAcknowledgements(store.rows(), deliveries);
+        credits = new SendCredits(store, storage);
+        connections =
+                new Connections(store.rows(), store.clock(), outcomes, early, new Resources());
         load(store.rows());
     }
 
@@ -163,6 +168,11 @@ public final class ClientRequests {
         }
     }
 
+    /** Reads the clients' acknowledgement sockets. Call it many times a second. */
+    public void collectAcknowledged() {
+        early.collect();
+    }
+
     /** Closes the connections and rolls back the XA branches that have timed out. */
     public void expire() {
         connections.expire();
@@ -194,6 +204,10 @@ public final class ClientRequests {
         if (request.operation() == JmsOperation.CONNECT) {
             response.accept(connect(request));
             return;
+        } else if (request.operation() == JmsOperation.OPEN_ACKNOWLEDGEMENTS) {
+            connections.openAcknowledgements(request.link(), request.caller(), request.fields());
+            response.accept(new JmsFields());
+            return;
         }
         ClientConnection connection = connections.touch(request.link());
         if (connection == null) {
@@ -222,9 +236,19 @@ public final class ClientRequests {
                 } else {
                     update(connection, request);
                 }
-                response.accept(new JmsFields());
+                response.accept(resultOf(connection, request));
             }
         }
+    }
+
+    private JmsFields resultOf(ClientConnection connection, JmsRequest request) {
+        JmsFields result = new JmsFields();
+        if (request.operation() == JmsOperation.HEARTBEAT) {
+            early.countOf(connection).ifPresent(count -> result.with(JmsField.ACKNOWLEDGED, count));
+        } else if (request.fields().is(JmsField.CREDIT) && credits.grants(request.fields())) {
+            result.with(JmsField.CREDIT, true);
+        }
+        return result;
     }
 
     private void update(ClientConnection connection, JmsRequest request) {
@@ -284,8 +308,11 @@ public final class ClientRequests {
             outcomes.runUnlessReplayed(
                     connection, request, () -> transactions.send(connection, caller, request));
         } catch (WireException e) {
-            throw request.is(JmsField.BATCH)
-                    ? JmsError.BLOCKED.exception("A batch was refused. " + e.getMessage())
+            if (request.is(JmsField.BATCH)) {
+                throw JmsError.BLOCKED.exception("A batch was refused. " + e.getMessage());
+            }
+            throw request.is(JmsField.CREDITED) && e.responseCode() == JmsError.FULL.code()
+                    ? JmsError.BLOCKED.exception(String.valueOf(e.getMessage()))
                     : e;
         }
     }
@@ -362,6 +389,7 @@ public final class ClientRequests {
     private final class Resources implements Connections.Resources {
         @Override
         public void releaseSessions(ClientConnection connection, boolean isLost) {
+            early.apply(connection);
             releaseEach(
                     connection.queueSets.keySet(), number -> consumers.close(connection, number));
             releaseEach(

@@ -40,6 +40,7 @@ final class Connections {
     private final Rows rows;
     private final NodeClock clock;
     private final RequestOutcomes outcomes;
+    private final EarlyAcknowledgements early;
     private final Resources resources;
     private final Map<String, ClientConnection> byId = new LinkedHashMap<>();
     private final Map<String, ClientConnection> byClientId = new HashMap<>();
@@ -60,7 +61,13 @@ final class Connections {
         void deleteTemporaries(ClientConnection connection);
     }
 
-    Connections(Rows rows, NodeClock clock, RequestOutcomes outcomes, Resources resources) {
+    Connections(
+            Rows rows,
+            NodeClock clock,
+            RequestOutcomes outcomes,
+            EarlyAcknowledgements early,
+            Resources resources) {
+        this.early = early;
         this.rows = rows;
         this.clock = clock;
         this.outcomes = outcomes;
@@ -96,9 +103,7 @@ final class Connections {
             gatewaysDueNs = deadlineNs(JmsProtocol.RECONNECT_GRACE_MS);
         }
         ClientConnection connection = findOrCreate(caller, request);
-        if (!caller.mayActFor(connection.user)) {
-            throw JmsError.SECURITY.exception("The connection belongs to another client user");
-        }
+        requireOwner(caller, connection);
         if (request.get(JmsField.HOLDER, 0L) != connection.holder) {
             takeOver(connection, request);
         }
@@ -129,6 +134,25 @@ final class Connections {
         byLink.put(link, connection);
         save(connection);
         return connection;
+    }
+
+    /** Executes {@link io.waystation.wire.jms.JmsOperation#OPEN_ACKNOWLEDGEMENTS}. */
+    void openAcknowledgements(ClientLink link, Caller caller, JmsFields request) {
+        ClientConnection connection = byId.get(request.get(JmsField.CONNECTION));
+        if (connection == null
+                || connection.attempt != request.get(JmsField.ATTEMPT)
+                || byLink.containsKey(link)) {
+            throw JmsError.ILLEGAL_STATE.exception("The connection is not on another socket here");
+        }
+        requireOwner(caller, connection);
+        link.identify(connection.clientId);
+        early.open(connection, link);
+    }
+
+    private static void requireOwner(Caller caller, ClientConnection connection) {
+        if (!caller.mayActFor(connection.user)) {
+            throw JmsError.SECURITY.exception("The connection belongs to another client user");
+        }
     }
 
     private void takeOver(ClientConnection connection, JmsFields request) {
@@ -162,7 +186,9 @@ final class Connections {
         }
         ClientConnection holder = byClientId.get(clientId);
         if (holder != null) {
-            if (!holder.isDisconnected() && !hasLostItsGateway(holder)) {
+            // The last acknowledgements of a killed application may still be arriving.
+            boolean hasGone = holder.isDisconnected() && early.countOf(holder).isEmpty();
+            if (!hasGone && !hasLostItsGateway(holder)) {
                 throw JmsError.INVALID_CLIENT_ID.exception(
                         "Client id "
                                 + clientId
@@ -237,6 +263,7 @@ final class Connections {
 
     void closeLinks() {
         byId.values().forEach(this::closeLink);
+        early.closeLinks();
     }
 
     /**

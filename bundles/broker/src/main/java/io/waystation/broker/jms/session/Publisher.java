@@ -86,8 +86,9 @@ final class Publisher {
         static Terms of(ClientConnection sender, JmsFields request) {
             return new Terms(
                     request.get(JmsField.BLOCKED_MS, Long.MAX_VALUE),
-                    request.is(JmsField.MUST_WAIT),
-                    sender.holder != 0 && request.is(JmsField.MAY_EXCEED),
+                    isUnheard(request),
+                    request.is(JmsField.CREDITED)
+                            || (sender.holder != 0 && request.is(JmsField.MAY_EXCEED)),
                     request.is(JmsField.UNLIMITED));
         }
     }
@@ -130,8 +131,12 @@ final class Publisher {
     private static boolean willBeRepeated(JmsFields request, WireException refusal) {
         return request.is(JmsField.BATCH)
                 || refusal.responseCode() == JmsError.BLOCKED.code()
-                || (refusal.responseCode() == JmsError.FULL.code()
-                        && request.is(JmsField.MUST_WAIT));
+                || (refusal.responseCode() == JmsError.FULL.code() && isUnheard(request));
+    }
+
+    /** Returns whether the application would not learn of a refusal from its call. */
+    private static boolean isUnheard(JmsFields request) {
+        return request.is(JmsField.MUST_WAIT) || request.is(JmsField.CREDITED);
     }
 
     private void countRefusal(byte[] encoded) {

@@ -6,6 +6,8 @@ import io.waystation.broker.rate.RateLimits;
 import io.waystation.broker.remoting.session.ClientProfile;
 import io.waystation.wire.jms.JmsFields;
 import io.waystation.wire.jms.JmsOperation;
+import io.waystation.wire.net.AcceptedConnection;
+import io.waystation.wire.net.NumberReader;
 import io.waystation.wire.net.RemotingChannel;
 
 import org.jspecify.annotations.Nullable;
@@ -23,6 +25,7 @@ final class JmsChannel implements ClientLink {
     private final AtomicReference<@Nullable Runnable> onWritable = new AtomicReference<>();
     private volatile boolean isClosed;
     private volatile boolean isRemote;
+    private volatile @Nullable NumberReader acknowledged;
     private long unansweredBytes;
     private boolean isPaused;
 
@@ -94,6 +97,16 @@ final class JmsChannel implements ClientLink {
     private static boolean runNow(Runnable task) {
         task.run();
         return true;
+    }
+
+    /** Makes this an acknowledgement socket. Must be called on the connection's I/O thread. */
+    void readAcknowledged() {
+        acknowledged = ((AcceptedConnection) channel).readNumbers();
+    }
+
+    @Override
+    public long[] takeAcknowledged() {
+        return Objects.requireNonNull(acknowledged).take();
     }
 
     void setRemote(boolean isRemote) {

@@ -67,6 +67,12 @@ public final class JmsProcessor {
                         operation,
                         JmsFields.decodeFrom(request.body().nioBuffer()));
         Map<RateLimiter, Integer> limited = limitsOf(channel, request, link, decoded.fields());
+        if (!limited.isEmpty()) {
+            decoded.fields().with(JmsField.CREDIT, null);
+        }
+        if (operation == JmsOperation.OPEN_ACKNOWLEDGEMENTS) {
+            link.readAcknowledged();
+        }
         int bytes = request.bodyLength() + REQUEST_OVERHEAD_BYTES;
         link.addUnanswered(bytes);
         service.submit(
@@ -91,6 +97,9 @@ public final class JmsProcessor {
                     public void failed(WireException error) {
                         link.addUnanswered(-bytes);
                         channel.respond(error.response(request));
+                        if (operation == JmsOperation.OPEN_ACKNOWLEDGEMENTS) {
+                            link.close();
+                        }
                     }
                 });
     }

@@ -134,7 +134,7 @@ public record ClientProfile(
     private ClientProfile with(
             RemotingChannel channel, RemotingCommand request, ClientAccess access) {
         return new ClientProfile(
-                request.code() == JmsOperation.CONNECT.code() ? "jms" : protocol,
+                opensJmsSocket(request) ? "jms" : protocol,
                 version(request),
                 clientId,
                 user.equals(RequestSignatures.accessKeyOf(request))
@@ -144,13 +144,17 @@ public record ClientProfile(
                 groups);
     }
 
+    private static boolean opensJmsSocket(RemotingCommand request) {
+        return request.code() == JmsOperation.CONNECT.code()
+                || request.code() == JmsOperation.OPEN_ACKNOWLEDGEMENTS.code();
+    }
+
     private static String version(RemotingCommand request) {
         String own = request.optionalText(WaystationRequestCode.CLIENT_VERSION_FIELD);
         if (own != null) {
             return "Waystation " + Names.printable(own);
         }
-        if (ClientCompatibility.isOwnClient(request)
-                || request.code() == JmsOperation.CONNECT.code()) {
+        if (ClientCompatibility.isOwnClient(request) || opensJmsSocket(request)) {
             return "Waystation";
         }
         String language = Language.name(request.language());

@@ -1,0 +1,248 @@
+package io.waystation.jmstests.failover;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.waystation.client.Waystation;
+import io.waystation.drill.cluster.TcpRelay;
+import io.waystation.jms.WaystationConnectionFactory;
+import io.waystation.jms.error.JmsExceptions;
+import io.waystation.jmstests.JmsFixture;
+import io.waystation.system.drill.TestCluster;
+import io.waystation.wire.jms.JmsAddress;
+import io.waystation.wire.jms.JmsCommand;
+import io.waystation.wire.jms.JmsField;
+import io.waystation.wire.jms.JmsFields;
+
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Map;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+import javax.jms.Connection;
+import javax.jms.DeliveryMode;
+import javax.jms.JMSException;
+import javax.jms.Message;
+import javax.jms.MessageConsumer;
+import javax.jms.MessageProducer;
+import javax.jms.ResourceAllocationException;
+import javax.jms.Session;
+
+/** Tests when acknowledgements and non-persistent sends wait, if the URL has no option for that. */
+class DefaultWaitingTest extends JmsFixture {
+    /** More calls in a row than the client needs to stop waiting. */
+    private static final int BURST = 50;
+
+    private final ExecutorService application = closeLater(Executors.newSingleThreadExecutor());
+    private final Deque<Message> unacknowledged = new ArrayDeque<>();
+    private RelayedBroker broker;
+    private Connection relayed;
+    private Session sender;
+    private MessageProducer producer;
+    private int sent;
+
+    @BeforeEach
+    void connectThroughRelay() throws Exception {
+        broker = closeLater(new RelayedBroker());
+        connectWith("");
+    }
+
+    private void connectWith(String options) throws JMSException {
+        relayed = connect(broker.factory(options));
+        sender = relayed.createSession();
+        producer = sender.createProducer(queue);
+        producer.setDeliveryMode(DeliveryMode.NON_PERSISTENT);
+    }
+
+    @Test
+    void aRareCallWaits() throws Exception {
+        sendNext();
+        sendNext();
+        assertTrue(waits(this::sendNext));
+
+        receiveAll(3);
+        repeat(this::acknowledgeNext, 2);
+        assertTrue(waits(this::acknowledgeNext));
+    }
+
+    @Test
+    void frequentAcknowledgementsDoNotWaitAndSurviveAReconnect() throws Exception {
+        send(queue, numbers(0, 5_000));
+        receiveAll(5_000);
+        repeatUntilItDoesNotWait(this::acknowledgeNext);
+
+        broker.relay.hold(TcpRelay.Direction.FORWARD);
+        Future<?> last = start(this::acknowledgeNext);
+        broker.dropSockets();
+        last.get();
+        int acknowledged = 5_000 - unacknowledged.size();
+        relayed.close();
+
+        expectInQueue(numbers(acknowledged, 5_000));
+    }
+
+    @Test
+    void anAcknowledgementWaitsBehindAnAsynchronousSend() throws Exception {
+        send(queue, numbers(0, 5_000));
+        receiveAll(5_000);
+        repeatUntilItDoesNotWait(this::acknowledgeNext);
+
+        assertTrue(
+                waits(() -> {
+                    producer.send(sender.createTextMessage("forwarded"), onOutcome(_ -> {}));
+                    acknowledgeNext();
+                }));
+    }
+
+    @Test
+    void frequentSendsDoNotWaitAndArriveOnceInOrder() throws Exception {
+        repeatUntilItDoesNotWait(this::sendNext);
+
+        broker.relay.hold(TcpRelay.Direction.BACKWARD);
+        Future<?> closing =
+                inBackground(() -> {
+                    sendNext();
+                    relayed.close();
+                });
+        assertBlocked(closing);
+        broker.dropSockets();
+        closing.get();
+
+        expectInQueue(numbers(0, sent));
+    }
+
+    @Test
+    void aThreadThatReceivesOnAnyConnectionWaitsForItsSends() throws Exception {
+        repeatUntilItDoesNotWait(this::sendNext);
+        MessageConsumer consumer = session.createConsumer(queue);
+        start(() -> next(consumer)).get();
+
+        repeat(this::sendNext, BURST);
+        assertTrue(waits(this::sendNext));
+
+        session.close();
+        repeatUntilItDoesNotWait(this::sendNext);
+    }
+
+    @Test
+    void theOptionsMakeEveryCallWait() throws Exception {
+        connectWith("blockOnAcknowledge=true&blockOnNonPersistentSend=true");
+        repeat(this::sendNext, 4 * BURST);
+        assertTrue(waits(this::sendNext));
+
+        receiveAll(4 * BURST + 1);
+        repeat(this::acknowledgeNext, 4 * BURST);
+        assertTrue(waits(this::acknowledgeNext));
+    }
+
+    @Test
+    void aFullQueueFailsTheSendThatMeetsIt() throws Exception {
+        configure(Map.of("messagesMax", 100L, "blockTimeoutMs", 0L));
+
+        assertThrows(
+                ResourceAllocationException.class,
+                () -> {
+                    while (sent <= 100) {
+                        sendNext();
+                    }
+                });
+
+        assertEquals(100, sent);
+        relayed.close();
+        expectInQueue(numbers(0, 100));
+    }
+
+    @Test
+    void theFailureOfASendOnCreditIsThrownByTheClose() throws Exception {
+        connectWith("callTimeoutMs=200");
+        Future<?> last;
+        do {
+            broker.relay.release();
+            repeat(this::sendNext, BURST);
+            broker.relay.hold(TcpRelay.Direction.FORWARD);
+            last = start(this::sendNext);
+        } while (!returnsSoon(last));
+
+        broker.interrupt();
+
+        JMSException failure = assertThrows(JMSException.class, relayed::close);
+        assertTrue(failure.getMessage().startsWith("The earlier non-persistent send"));
+    }
+
+    private void configure(Map<String, Object> settings) throws JMSException {
+        try (Waystation client = TestCluster.shared().connect()) {
+            client.admin()
+                    .jms(
+                            JmsCommand.PUT_DESTINATION,
+                            new JmsFields()
+                                    .with(
+                                            JmsField.DESTINATION,
+                                            JmsAddress.queue(queue.getQueueName()))
+                                    .with(JmsField.PROPERTIES, settings));
+        }
+    }
+
+    private void sendNext() throws JMSException {
+        producer.send(sender.createTextMessage(Integer.toString(sent)));
+        sent++;
+    }
+
+    private void receiveAll(int count) throws JMSException {
+        MessageConsumer consumer =
+                relayed.createSession(WaystationConnectionFactory.INDIVIDUAL_ACKNOWLEDGE)
+                        .createConsumer(queue);
+        for (int i = 0; i < count; i++) {
+            unacknowledged.add(next(consumer));
+        }
+    }
+
+    private void acknowledgeNext() throws JMSException {
+        unacknowledged.remove().acknowledge();
+    }
+
+    private void repeatUntilItDoesNotWait(JmsExceptions.Action call) throws Exception {
+        do {
+            repeat(call, BURST);
+        } while (waits(call));
+    }
+
+    private void repeat(JmsExceptions.Action call, int count) throws Exception {
+        for (int i = 0; i < count; i++) {
+            start(call).get();
+        }
+    }
+
+    /** Makes a call while no response can arrive, and returns whether it needed one. */
+    private boolean waits(JmsExceptions.Action call) throws Exception {
+        broker.relay.hold(TcpRelay.Direction.BACKWARD);
+        Future<?> result = start(call);
+        boolean hasReturned = returnsSoon(result);
+        broker.relay.release();
+        result.get();
+        return !hasReturned;
+    }
+
+    private static boolean returnsSoon(Future<?> call) throws Exception {
+        try {
+            call.get(QUIET_MS, TimeUnit.MILLISECONDS);
+            return true;
+        } catch (TimeoutException e) {
+            return false;
+        }
+    }
+
+    private Future<?> start(JmsExceptions.Action call) {
+        return application.submit(() -> {
+            call.run();
+            return null;
+        });
+    }
+}
