@@ -1,6 +1,5 @@
 package io.waystation.client;
 
-import io.waystation.wire.CodedMessage;
 import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.RequestCode;
 import io.waystation.wire.ResponseCode;
@@ -122,36 +121,6 @@ public final class Admin {
     }
 
     /**
-     * Sends a retention command to a master and returns its retention status. Waystation only.
-     *
-     * @param action {@code status} to change nothing, {@code release} to free disk space by
-     *     deleting the oldest messages, {@code confirm} to accept limits that were lowered without
-     *     a request, or {@code resume} to end a pause of age-based retention
-     * @param position for {@code release}, the log position up to which messages may be deleted;
-     *     pass the {@code releasePosition} value that an earlier call returned
-     */
-    public Map<String, String> controlRetention(String address, String action, long position) {
-        RemotingCommand request = request(WaystationRequestCode.CONTROL_RETENTION);
-        return runtime(address, request.add("action", action).add("position", position));
-    }
-
-    /**
-     * Sends a retention command for topics to a master, and returns the fields of its response.
-     * Waystation only. Applications should use the HTTP API, which changes all broker groups
-     * together.
-     *
-     * @param action {@code policies}, {@code previewPolicy}, {@code setPolicy}, their plural forms,
-     *     {@code previewPurge}, {@code purge}, {@code listScheduled}, {@code discardScheduled} or
-     *     {@code removals}
-     */
-    public Map<String, String> controlRetention(
-            String address, String action, Map<String, String> fields) {
-        RemotingCommand request = request(WaystationRequestCode.CONTROL_RETENTION);
-        fields.forEach(request::add);
-        return runtime(address, request.add("action", action));
-    }
-
-    /**
      * Sends one of the calls with which Waystation's management asks a replica. Their names and
      * encodings are internal; applications use the HTTP API.
      *
@@ -169,36 +138,18 @@ public final class Admin {
             response = invoke(address, request, RemotingCommand::bodyBytes);
         } catch (WaystationException e) {
             throw e.responseCode() == ResponseCode.REQUEST_CODE_NOT_SUPPORTED
-                    ? ofAnotherRelease(address, e)
+                    ? GroupCalls.ofAnotherRelease(address, e)
                     : e;
         }
         try {
             return decoder.apply(response);
         } catch (IllegalArgumentException e) {
-            throw ofAnotherRelease(address, e);
+            throw GroupCalls.ofAnotherRelease(address, e);
         }
-    }
-
-    private static WaystationException ofAnotherRelease(String address, RuntimeException cause) {
-        return new WaystationException(
-                Failure.UNAVAILABLE,
-                ResponseCode.REQUEST_CODE_NOT_SUPPORTED,
-                CodedMessage.of(
-                        "BROKER_OTHER_RELEASE",
-                        "The broker at {0} runs another release. Try again when all nodes have been"
-                                + " upgraded",
-                        address),
-                cause);
     }
 
     private Map<String, String> runtime(String address, RemotingCommand request) {
         return invoke(address, request, response -> TextTable.decode(response.bodyBytes()));
-    }
-
-    /** Returns a replica's {@link WaystationRequestCode#STORAGE_USAGE}. Waystation only. */
-    public Map<String, String> storageUsage(String address, String namePart, int limit) {
-        RemotingCommand request = request(WaystationRequestCode.STORAGE_USAGE);
-        return runtime(address, request.add("name", namePart).add("limit", limit));
     }
 
     /**

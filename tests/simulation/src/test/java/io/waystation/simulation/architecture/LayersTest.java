@@ -121,6 +121,7 @@ class LayersTest {
     }
 
     @ArchTest static final ArchTests SETTINGS = ArchTests.in(ComponentSettingsRules.class);
+    @ArchTest static final ArchTests BROKER_TEXT = ArchTests.in(BrokerTextRules.class);
 
     @ArchTest
     static final ArchRule NO_CLASS_INITIALIZER_LOADS_LZ4 =
@@ -241,6 +242,7 @@ class LayersTest {
                             JavaClass.Predicates.resideInAnyPackage(
                                     "io.waystation.internal.alarm",
                                     "io.waystation.spi.alarm",
+                                    "io.waystation.internal.call",
                                     "io.waystation.internal.file",
                                     "io.waystation.spi.text",
                                     "io.waystation.internal.tls",
@@ -249,6 +251,7 @@ class LayersTest {
                             JavaClass.Predicates.resideInAnyPackage("io.waystation.drill.."),
                             JavaClass.Predicates.resideInAnyPackage(
                                     "io.waystation.spi",
+                                    "io.waystation.internal.call",
                                     "io.waystation.internal.file",
                                     "io.waystation.internal.status",
                                     "io.waystation.internal.tls"));
