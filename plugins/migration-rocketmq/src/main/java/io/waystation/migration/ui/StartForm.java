@@ -23,6 +23,7 @@ import io.waystation.webapp.ui.DataGrid;
 import io.waystation.webapp.ui.ErrorMessages;
 import io.waystation.webapp.ui.Form;
 import io.waystation.webapp.ui.RestartScreen;
+import io.waystation.webapp.ui.WholeNumberField;
 
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -32,7 +33,7 @@ final class StartForm {
     private final ConsoleView view;
     private final Migrations migrations;
     private final TextField from = field(new TextField(), "from");
-    private final IntegerField refresh = field(new IntegerField(), "routeRefreshSeconds");
+    private final IntegerField refresh = field(new WholeNumberField(), "routeRefreshSeconds");
     private final TextField accessKey = field(new TextField(), "accessKey");
     private final PasswordField secretKey = field(new PasswordField(), "secretKey");
     private final Checkbox tls = field(new Checkbox(), "tls");

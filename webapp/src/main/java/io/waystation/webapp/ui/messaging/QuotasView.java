@@ -20,6 +20,7 @@ import io.waystation.webapp.ui.MainLayout;
 import io.waystation.webapp.ui.RowActions;
 import io.waystation.webapp.ui.Rows;
 import io.waystation.webapp.ui.Status;
+import io.waystation.webapp.ui.WholeNumberField;
 
 import java.util.List;
 
@@ -137,7 +138,7 @@ public final class QuotasView extends LiveView<List<QuotaStatus>> {
     }
 
     private IntegerField number(String id, String labelKey, int value) {
-        IntegerField field = new IntegerField(getTranslation(labelKey));
+        IntegerField field = new WholeNumberField(getTranslation(labelKey));
         field.setId(id);
         field.setValue(value);
         return field;

@@ -13,6 +13,7 @@ import io.waystation.webapp.ui.Form;
 import io.waystation.webapp.ui.Formats;
 import io.waystation.webapp.ui.RowActions;
 import io.waystation.webapp.ui.Rows;
+import io.waystation.webapp.ui.WholeNumberField;
 
 import java.time.Duration;
 import java.util.List;
@@ -85,7 +86,7 @@ final class KeyRotationPanel extends Div {
     void rotate(String accessKey, Consumer<String> onKey) {
         boolean isRedo = rows.find(accessKey).isPresent();
         long hoursMax = ClientUsers.VALIDITY_MAX.toHours();
-        IntegerField hours = new IntegerField(getTranslation("rotation.hours"));
+        IntegerField hours = new WholeNumberField(getTranslation("rotation.hours"));
         hours.setId("valid-hours");
         hours.setHelperText(getTranslation("rotation.hoursHelp"));
         hours.setManualValidation(true);

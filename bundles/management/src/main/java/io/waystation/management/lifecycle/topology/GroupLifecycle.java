@@ -1,6 +1,8 @@
 package io.waystation.management.lifecycle.topology;
 
 import io.waystation.controller.TopologyChange;
+import io.waystation.internal.call.None;
+import io.waystation.internal.call.TopicCalls;
 import io.waystation.internal.topology.GroupDefinition;
 import io.waystation.management.Action;
 import io.waystation.management.ActionContext;
@@ -9,12 +11,18 @@ import io.waystation.management.Default;
 import io.waystation.management.Endpoint;
 import io.waystation.management.Role;
 import io.waystation.management.core.connect.Cluster;
+import io.waystation.management.core.connect.Topic;
 import io.waystation.management.core.operation.OperationRunner;
 import io.waystation.management.core.operation.OperationType;
+import io.waystation.management.lifecycle.topology.TopologyPlan.Kind;
+import io.waystation.management.lifecycle.topology.TopologyPlan.Step;
 import io.waystation.management.messaging.Topics;
 import io.waystation.management.messaging.jms.JmsManagement;
 
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * Creates, moves and deletes broker groups on behalf of one operator. Thread-safe. If a
@@ -59,6 +67,12 @@ public final class GroupLifecycle {
                 CREATE_BROKER_GROUP, () -> InstalledStrategy.list(access, access.state()));
     }
 
+    /** Proposes a name for a new broker group. */
+    public String freeName() {
+        return context.preview(
+                CREATE_BROKER_GROUP, () -> GroupPlacement.freeName(access.state(), Set.of()));
+    }
+
     @Endpoint(
             route = "GET /broker-groups/{name}/create",
             action = "CREATE_BROKER_GROUP",
@@ -70,7 +84,26 @@ public final class GroupLifecycle {
             @Default("0") int port) {
         return context.preview(
                 CREATE_BROKER_GROUP,
-                () -> placement().create(name, members, strategy, port).plan());
+                () ->
+                        withAdoptedTopics(
+                                placement().create(name, members, strategy, port).plan(), name));
+    }
+
+    /** Adds the topics that the brokers copy to a new group on their own. */
+    private TopologyPlan withAdoptedTopics(TopologyPlan plan, String name) {
+        Set<String> adopted = new TreeSet<>();
+        cluster.callAll(TopicCalls.AUTOMATIC, None.NONE)
+                .responses()
+                .values()
+                .forEach(each -> adopted.addAll(each.names()));
+        adopted.removeIf(topic -> !Topic.isUserTopic(topic));
+        if (adopted.isEmpty()) {
+            return plan;
+        }
+        List<Step> steps = new ArrayList<>(plan.steps());
+        steps.add(Kind.ADOPT_TOPICS.with(String.join(", ", adopted), name));
+        steps.add(Kind.MOVE_KEYS.with());
+        return new TopologyPlan(steps, plan.obstacles());
     }
 
     @Endpoint(

@@ -13,6 +13,7 @@ import io.waystation.management.recovery.backup.cluster.ClusterBackups;
 import io.waystation.webapp.ui.ConsoleView;
 import io.waystation.webapp.ui.Form;
 import io.waystation.webapp.ui.Formats;
+import io.waystation.webapp.ui.WholeNumberField;
 
 import org.jspecify.annotations.Nullable;
 
@@ -88,7 +89,7 @@ final class ScheduleForm {
     }
 
     private IntegerField number(String name, int value) {
-        IntegerField field = new IntegerField(view.getTranslation("schedule." + name));
+        IntegerField field = new WholeNumberField(view.getTranslation("schedule." + name));
         field.setId("schedule-" + name);
         field.setValue(value);
         return field;
