@@ -12,6 +12,7 @@ import io.waystation.management.monitoring.alert.AlarmType;
 import io.waystation.spi.alarm.AlarmSubject.Kind;
 import io.waystation.webapp.ui.ConsoleView;
 import io.waystation.webapp.ui.DetailView;
+import io.waystation.webapp.ui.Formats;
 import io.waystation.webapp.ui.Links;
 
 import java.net.URLEncoder;
@@ -106,7 +107,7 @@ record AlarmRemedies(ConsoleView view) {
                 view.getTranslation("retention.release", group),
                 view.getTranslation(
                         "retention.release.effect",
-                        preview.releaseBytes() >> 20,
+                        Formats.bytes(preview.releaseBytes()),
                         preview.releaseUnread(),
                         preview.releaseBacklogs()),
                 () ->

@@ -16,6 +16,7 @@ import io.waystation.webapp.ui.ConsoleView;
 import io.waystation.webapp.ui.Form;
 import io.waystation.webapp.ui.Panel;
 import io.waystation.webapp.ui.TestReportList;
+import io.waystation.webapp.ui.WholeNumberField;
 
 import org.jspecify.annotations.Nullable;
 
@@ -63,7 +64,7 @@ final class OidcForm {
         rolesClaim = field(new TextField(), "roles-claim", saved.rolesClaim());
         roles = new RoleMappingFields("oidc", saved.roles());
         audience = field(new TextField(), "audience", saved.audience());
-        tokenAge = field(new IntegerField(), "token-age", saved.tokenAgeMinutesMax());
+        tokenAge = field(new WholeNumberField(), "token-age", saved.tokenAgeMinutesMax());
         authorities = field(new TextArea(), "ca", saved.caCertificates());
         authorities.setMaxRows(CA_ROWS_MAX);
         accessToken = field(new PasswordField(), "access-token", "");

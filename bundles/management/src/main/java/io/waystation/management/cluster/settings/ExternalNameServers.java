@@ -6,6 +6,7 @@ import io.waystation.management.core.state.LocalSettings;
 import io.waystation.wire.net.Addresses;
 
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /** Finds the addresses with which external clients are configured. Thread-safe; calls block. */
@@ -27,18 +28,24 @@ public final class ExternalNameServers {
      * empty if this node has no external address.
      */
     public String find() {
-        if (own.inEffect().getOrDefault(ADDRESS, "").isEmpty()) {
-            return "";
+        return join(byNode());
+    }
+
+    /** Returns the addresses of {@link #find} by node. */
+    public Map<String, String> byNode() {
+        Map<String, String> found = new TreeMap<>();
+        if (!own.inEffect().getOrDefault(ADDRESS, "").isEmpty()) {
+            calls.callAll(self.addresses().keySet(), SettingsAgent.READ, "")
+                    .responses()
+                    .forEach((node, snapshot) -> found.put(node, addressIn(snapshot.effective())));
         }
-        return calls
-                .callAll(self.addresses().keySet(), SettingsAgent.READ, "")
-                .responses()
-                .values()
-                .stream()
-                .map(snapshot -> addressIn(snapshot.effective()))
-                .filter(address -> !address.isEmpty())
-                .distinct()
-                .collect(Collectors.joining(";"));
+        found.values().removeIf(String::isEmpty);
+        return found;
+    }
+
+    /** Joins the distinct addresses of {@link #byNode} by {@code ;}. */
+    public static String join(Map<String, String> addresses) {
+        return addresses.values().stream().distinct().collect(Collectors.joining(";"));
     }
 
     private static String addressIn(Map<String, String> settings) {

@@ -18,6 +18,8 @@ import io.waystation.webapp.ui.Formats;
 import io.waystation.webapp.ui.Rows;
 import io.waystation.webapp.ui.Status;
 
+import java.util.concurrent.TimeUnit;
+
 /** Shows the cluster's backup schedule, each group's newest backup and the history. */
 final class ClusterBackupsPanel extends VerticalLayout {
     private static final long serialVersionUID = 1;
@@ -150,7 +152,8 @@ final class ClusterBackupsPanel extends VerticalLayout {
                                 schedule.timeOfDay().isEmpty()
                                         ? "schedule.next"
                                         : "schedule.nextAt",
-                                schedule.intervalMinutes(),
+                                Formats.duration(
+                                        TimeUnit.MINUTES.toMillis(schedule.intervalMinutes())),
                                 Formats.time(nextMs),
                                 schedule.timeOfDay(),
                                 schedule.timeZone()));
