@@ -87,6 +87,7 @@ public final class TopicView extends DetailView<TopicView.Data> {
 
     public TopicView() {
         super("topics.name");
+        DeletedDialog.linkFrom(this, DeletedObject.Kind.TOPIC);
         addToBar(button("browse", () -> Links.open(Links.messages(name()))));
         offerActions();
         draining.setId("draining");
