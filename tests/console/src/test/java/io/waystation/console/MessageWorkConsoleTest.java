@@ -9,6 +9,7 @@ import io.waystation.client.Producer;
 import io.waystation.client.ProducerOptions;
 import io.waystation.client.Waystation;
 import io.waystation.jms.WaystationConnectionFactory;
+import io.waystation.wire.body.MessageQueue;
 
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
@@ -158,6 +159,9 @@ final class MessageWorkConsoleTest {
 
     private void seeDeadLetter() {
         node.run("group", "create", "billing");
+        try (Waystation client = Waystation.connect(ClientOptions.of(node.nameServer()))) {
+            client.puller("billing").commit(new MessageQueue("orders", node.brokerGroup(), 0), 0);
+        }
         node.run("group", "skip", "billing", "orders", node.brokerGroup(), "0", "0");
         browser.go("/messages?topic=%25DLQ%25billing");
         browser.clickCell("#messages", "first");

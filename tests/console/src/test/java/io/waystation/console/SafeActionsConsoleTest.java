@@ -161,9 +161,11 @@ final class SafeActionsConsoleTest {
         browser.go("/nodes");
         browser.rowAction("#nodes", "n3", "change-node");
         assertRejected(browser, "#zone", "room 1", texts.next());
+        browser.seeGone("#preview .problem");
         picture.accept("zone");
         browser.click("#cancel");
-        browser.click("#add-voter");
+        browser.seeGone("#add-voter");
+        browser.click("#remove-voter");
         browser.click("#submit");
         browser.seeText("#voters[invalid]", texts.next());
         picture.accept("voters");

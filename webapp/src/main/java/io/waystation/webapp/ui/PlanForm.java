@@ -108,6 +108,9 @@ public final class PlanForm {
     private <R> void submit(Request<R> request, Consumer<R> done) {
         List<Text> obstacles = request.preview().get().obstacles();
         if (!obstacles.isEmpty()) {
+            // The form shows them as its error, so the preview must not repeat them.
+            preview.remove(
+                    preview.getChildren().filter(line -> line.hasClassName("problem")).toList());
             throw new ManagementException(Reason.INVALID, Text.join("\n", obstacles));
         }
         CompletableFuture<R> result = new CompletableFuture<>();

@@ -1,6 +1,7 @@
 package io.waystation.webapp.ui.cluster;
 
 import com.vaadin.flow.component.UI;
+import com.vaadin.flow.component.button.Button;
 import com.vaadin.flow.component.grid.Grid;
 import com.vaadin.flow.component.grid.GridVariant;
 import com.vaadin.flow.component.html.Paragraph;
@@ -61,6 +62,7 @@ public final class NodesView extends LiveView<NodesView.Data> {
     private final Paragraph nameServers = new Paragraph();
     private final Paragraph externalNameServers = new Paragraph();
     private final ReplicationPicture picture = new ReplicationPicture("cluster");
+    private final Button addVoter = button("add-voter", () -> VoterForm.ADD.open(this));
     private transient TopologyReport topology = TopologyReport.NONE;
     private transient List<Alarm> alarms = List.of();
 
@@ -68,6 +70,7 @@ public final class NodesView extends LiveView<NodesView.Data> {
         super("nodes.title");
         configureGrid();
         offerRowActions();
+        addVoter.setVisible(false);
         if (CurrentUser.operatorOrNull() != null
                 && operator().feature(NodeSetup.class).isStandalone()) {
             action(
@@ -76,7 +79,7 @@ public final class NodesView extends LiveView<NodesView.Data> {
                     () -> UI.getCurrent().navigate(SetupWizardView.class));
         } else {
             action(BrokerGroups.HAND_OVER, "balance", () -> new NodeDialogs(this).balance());
-            action(Voters.ADD_VOTER, "add-voter", () -> VoterForm.ADD.open(this));
+            addToBar(addVoter);
             action(Voters.REMOVE_VOTER, "remove-voter", () -> VoterForm.REMOVE.open(this));
         }
         addToBar(button("show-settings", () -> Links.open(Links.NODE_SETTINGS)));
@@ -234,6 +237,8 @@ public final class NodesView extends LiveView<NodesView.Data> {
         topology = data.topology;
         alarms = data.alarms;
         nodes.show(data.nodes);
+        addVoter.setVisible(
+                may(Voters.ADD_VOTER) && !VoterForm.ADD.candidates(data.nodes).isEmpty());
         nameServers.setVisible(!topology.nameServers().isEmpty());
         nameServers.setText(
                 getTranslation("topology.nameServers", String.join(";", topology.nameServers())));

@@ -33,16 +33,20 @@ record VoterForm(
     static final VoterForm REMOVE =
             new VoterForm("remove-voter", true, Voters::previewRemove, Voters::remove);
 
+    /** Returns the ids of the nodes among which the user can choose. */
+    List<String> candidates(List<Node> nodes) {
+        return nodes.stream()
+                .filter(node -> node.voter() == listsVoters)
+                .filter(node -> listsVoters || node.state() == Node.State.UP)
+                .map(Node::id)
+                .toList();
+    }
+
     void open(ConsoleView view) {
         Operator operator = view.operator();
         CheckboxGroup<String> nodes = new CheckboxGroup<>();
         nodes.setId("voters");
-        nodes.setItems(
-                operator.feature(Nodes.class).list().stream()
-                        .filter(node -> node.voter() == listsVoters)
-                        .filter(node -> listsVoters || node.state() == Node.State.UP)
-                        .map(Node::id)
-                        .toList());
+        nodes.setItems(candidates(operator.feature(Nodes.class).list()));
         Paragraph previewText = new Paragraph(view.getTranslation("voters.choose"));
         previewText.setId("preview");
         previewText.addClassName("narrow");

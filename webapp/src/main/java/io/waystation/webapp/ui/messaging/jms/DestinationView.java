@@ -95,7 +95,7 @@ public abstract class DestinationView extends DetailView<DestinationView.Data> {
                 alarms,
                 full,
                 figures,
-                summary,
+                summaryLine(),
                 losses,
                 refused,
                 repeats,
@@ -126,16 +126,6 @@ public abstract class DestinationView extends DetailView<DestinationView.Data> {
                     JmsDestination::holdsDeadLetters,
                     dialogs::retry);
         }
-        offer(
-                Messages.SEE_MESSAGES,
-                "dead-letters",
-                current -> current.deadLettered() > 0,
-                _ -> Links.open(Links.messages(Links.jmsDeadLetters(kind(), name()))));
-        offer(
-                JmsManagement.MOVE_JMS_MESSAGES,
-                "jms-retry-dead-letters",
-                current -> current.deadLettered() > 0,
-                new RetryDialogs(this)::retryInto);
         offer(JmsManagement.PUT_JMS_DESTINATION, "jms-edit", dialogs::edit);
         offer(JmsManagement.PURGE_JMS_MESSAGES, "jms-purge", dialogs::purge);
         offer(
@@ -144,7 +134,27 @@ public abstract class DestinationView extends DetailView<DestinationView.Data> {
                 current -> dialogs.delete(current, () -> Links.open("jms")));
     }
 
-    private void offer(
+    /** Returns the summary with the buttons for dead letters, for which the bar has no room. */
+    private Div summaryLine() {
+        Predicate<JmsDestination> hasDeadLetters = current -> current.deadLettered() > 0;
+        Button browse =
+                offer(
+                        Messages.SEE_MESSAGES,
+                        "dead-letters",
+                        hasDeadLetters,
+                        _ -> Links.open(Links.messages(Links.jmsDeadLetters(kind(), name()))));
+        Button retry =
+                offer(
+                        JmsManagement.MOVE_JMS_MESSAGES,
+                        "jms-retry-dead-letters",
+                        hasDeadLetters,
+                        new RetryDialogs(this)::retryInto);
+        Div line = new Div(summary, browse, retry);
+        line.addClassName("summary-line");
+        return line;
+    }
+
+    private Button offer(
             Action action,
             String id,
             Predicate<JmsDestination> applies,
@@ -153,6 +163,7 @@ public abstract class DestinationView extends DetailView<DestinationView.Data> {
         if (button.isVisible()) {
             buttons.put(button, applies);
         }
+        return button;
     }
 
     private Button offer(Action action, String id, Consumer<JmsDestination> work) {
