@@ -3,13 +3,14 @@ package io.waystation.webapp.ui;
 import com.vaadin.flow.component.UI;
 import com.vaadin.flow.component.page.ExtendedClientDetails;
 
+import io.waystation.management.monitoring.alert.Amounts;
+
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
-import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 
@@ -26,8 +27,6 @@ public final class Formats {
             DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss", Locale.ROOT);
     private static final DateTimeFormatter MILLIS =
             DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss.SSS", Locale.ROOT);
-    private static final List<String> BYTE_UNITS =
-            List.of("B", "KiB", "MiB", "GiB", "TiB", "PiB", "EiB");
 
     private Formats() {}
 
@@ -72,11 +71,7 @@ public final class Formats {
     }
 
     public static String bytes(long bytes) {
-        if (bytes < 1024) {
-            return bytes < 0 ? NONE : bytes + " B";
-        }
-        int unit = (Long.SIZE - 1 - Long.numberOfLeadingZeros(bytes)) / 10;
-        return decimal(bytes / Math.pow(1024, unit)) + " " + BYTE_UNITS.get(unit);
+        return bytes < 0 ? NONE : Amounts.bytes(bytes);
     }
 
     /**

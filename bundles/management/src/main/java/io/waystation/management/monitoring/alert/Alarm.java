@@ -8,6 +8,7 @@ import io.waystation.spi.alarm.AlarmSubject;
 import io.waystation.spi.alarm.AlarmSubject.Kind;
 import io.waystation.spi.alarm.ReplicaAlarm;
 
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -189,28 +190,38 @@ public record Alarm(
 
     /** Describes this occurrence in a sentence. */
     public String message(Locale locale) {
-        return fill(type().in(locale).message(), UnaryOperator.identity());
+        return fill(type().in(locale).message(), locale, UnaryOperator.identity());
     }
 
     /**
      * Replaces the placeholders {@code {of}}, {@code {node}}, {@code {group}}, {@code {subject}},
      * {@code {site}}, {@code {topics}}, {@code {reader}}, {@code {value}} and {@code {detail}}.
+     * {@code {bytes}}, {@code {seconds}} and {@code {millis}} stand for a value in that unit, which
+     * is rounded to larger units.
      *
      * @param escape is applied to each inserted text
      */
     public String fill(String template, UnaryOperator<String> escape) {
-        return PLACEHOLDER
-                .matcher(template)
-                .replaceAll(match -> Matcher.quoteReplacement(escape.apply(field(match.group(1)))));
+        return fill(template, Locale.ENGLISH, escape);
     }
 
-    private String field(String placeholder) {
+    private String fill(String template, Locale locale, UnaryOperator<String> escape) {
+        return PLACEHOLDER
+                .matcher(template)
+                .replaceAll(match ->
+                        Matcher.quoteReplacement(escape.apply(field(match.group(1), locale))));
+    }
+
+    private String field(String placeholder, Locale locale) {
         return switch (placeholder) {
             case "of" -> of;
             case "node" -> node();
             case "group" -> group();
             case "subject", "site" -> AlarmSubjects.withoutGroup(type(), of, item());
             case "value" -> String.format(Locale.ROOT, "%,d", value);
+            case "bytes" -> Amounts.bytes(value);
+            case "seconds" -> Amounts.duration(Duration.ofSeconds(value), locale);
+            case "millis" -> Amounts.duration(Duration.ofMillis(value), locale);
             case "topics" -> listed(names(Kind.TOPIC));
             case "reader" -> listed(names(Kind.CONSUMER_GROUP));
             case "detail" -> detail;

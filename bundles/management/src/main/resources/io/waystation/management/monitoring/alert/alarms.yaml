@@ -204,11 +204,11 @@
   condition: a replica is out of sync, or 64 MiB behind its master
   en:
     title: Replica out of sync
-    message: Replica {of} is out of sync or lagging ({value} bytes behind)
+    message: Replica {of} is out of sync or lagging ({bytes} behind)
     remedy: If it does not catch up, check its disk and network.
   zh:
     title: 副本未同步
-    message: 副本 {of} 未同步或落后较多：{value} 字节
+    message: 副本 {of} 未同步或落后较多：{bytes}
     remedy: 若无法追上，请检查其磁盘和网络。
   page: broker-groups/details?name={group}
   manual: concepts/high-availability.md
@@ -458,11 +458,11 @@
   condition: the node's clock differs by more than 5 s from the majority's or, without a majority, from a peer's
   en:
     title: Clocks differ
-    message: The clock of node {subject} differs from the others by {value} ms
+    message: The clock of node {subject} differs from the others by {millis}
     remedy: Synchronize the clocks.
   zh:
     title: 时钟不一致
-    message: 节点 {subject} 的时钟与其他节点相差 {value} 毫秒
+    message: 节点 {subject} 的时钟与其他节点相差 {millis}
     remedy: 请同步时钟。
   manual: tasks/cluster.md#clocks
 
@@ -532,11 +532,11 @@
   condition: a node's disk has made no progress for `disk.stallTimeoutMs` (10 s)
   en:
     title: Disk stalled
-    message: The disk of node {of} has not responded for {value} s
+    message: The disk of node {of} has not responded for {seconds}
     remedy: Check the disk.
   zh:
     title: 磁盘无响应
-    message: 节点 {of} 的磁盘已 {value} 秒无响应
+    message: 节点 {of} 的磁盘已 {seconds}无响应
     remedy: 请检查磁盘。
   page: nodes/details?name={node}
   manual: tasks/recovery.md#stalled-disks
@@ -548,11 +548,11 @@
   condition: a master's or voter's thread has made no progress for `disk.stallTimeoutMs` (10 s), although the disk responds; the alarm names the command or task
   en:
     title: Thread stalled
-    message: A thread of node {node} has made no progress for {value} s
+    message: A thread of node {node} has made no progress for {seconds}
     remedy: Stop the client that sends the named command, and report the stack trace in the node's log.
   zh:
     title: 线程无响应
-    message: 节点 {node} 的一个线程已有 {value} 秒没有进展
+    message: 节点 {node} 的一个线程已有 {seconds}没有进展
     remedy: 请停止发送该命令的客户端，并报告节点日志中的堆栈信息。
   page: nodes/details?name={node}
   manual: tasks/recovery.md#stalled-threads
@@ -774,11 +774,11 @@
   condition: a consumer group has no member, and a message has waited for it for 10 minutes
   en:
     title: No consumer
-    message: "Consumer group {of} has no consumer, and is {value} seconds behind"
+    message: "Consumer group {of} has no consumer, and is {seconds} behind"
     remedy: Start its consumers, or delete the group if it is no longer used.
   zh:
     title: 没有消费者
-    message: "消费组 {of} 没有消费者，消费延迟为 {value} 秒"
+    message: "消费组 {of} 没有消费者，消费延迟为 {seconds}"
     remedy: 请启动其消费者；如不再使用，请删除该消费组。
   page: groups/details?name={group}
   manual: tasks/console-messages.md#consumer-alarms
@@ -790,11 +790,11 @@
   condition: a message has waited for a connected consumer group for 10 minutes
   en:
     title: Slow or blocked consumer
-    message: "Consumer group {of} is {value} seconds behind"
+    message: "Consumer group {of} is {seconds} behind"
     remedy: Check the consumer of the oldest message. If that message blocks its queue, skip it. If a gRPC consumer never received it, release it.
   zh:
     title: 消费缓慢或阻塞
-    message: "消费组 {of} 的消费延迟为 {value} 秒"
+    message: "消费组 {of} 的消费延迟为 {seconds}"
     remedy: 请检查最早一条消息的消费者。如果该消息阻塞了队列，请跳过它。
   page: groups/details?name={group}
   manual: tasks/console-messages.md#skip-a-blocking-message
@@ -908,11 +908,11 @@
   condition: a consumer group's delay in a topic has reached the threshold that `rate-limit set` gave it
   en:
     title: Consumer delay in a topic
-    message: Consumer group {of} is {value} seconds behind
+    message: Consumer group {of} is {seconds} behind
     remedy: Check the group's consumers, or add some.
   zh:
     title: 主题消费延迟
-    message: 消费组 {of} 的消费延迟为 {value} 秒
+    message: 消费组 {of} 的消费延迟为 {seconds}
     remedy: 请检查或增加该组的消费者。
   page: groups/details?name={group}
   manual: tasks/quotas.md#alarm-thresholds
@@ -990,11 +990,11 @@
   condition: the oldest message of a queue or topic is an hour old (`JMS_AGE_SECONDS`)
   en:
     title: Old JMS message
-    message: The oldest message of JMS {of} is {value} seconds old
+    message: The oldest message of JMS {of} is {seconds} old
     remedy: Check the destination's consumers.
   zh:
     title: JMS 消息等待过久
-    message: JMS {of} 最早的消息已等待 {value} 秒
+    message: JMS {of} 最早的消息已等待 {seconds}
     remedy: 请检查该目的地的消费者。
   button: jms-open
   manual: tasks/monitoring.md#jms-alarms
@@ -1405,11 +1405,11 @@
   condition: the mirror's lag has reached half of its limit
   en:
     title: Mirror site lagging
-    message: The mirror of broker group {group} at site {site} is {value} bytes behind
+    message: The mirror of broker group {group} at site {site} is {bytes} behind
     remedy: Check the mirror's disks and the link's bandwidth.
   zh:
     title: 镜像站点落后
-    message: Broker 组 {group} 在站点 {site} 的镜像落后 {value} 字节
+    message: Broker 组 {group} 在站点 {site} 的镜像落后 {bytes}
     remedy: 请检查镜像站点的磁盘和链路带宽。
   page: sites
   command: waystation dr status

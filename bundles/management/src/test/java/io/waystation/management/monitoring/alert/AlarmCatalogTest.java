@@ -54,6 +54,23 @@ final class AlarmCatalogTest {
         }
     }
 
+    @Test
+    void sentencesRoundSizesAndDurations() {
+        assertEquals("1.5 MiB", sentence("{bytes}", 3 << 19));
+        assertEquals("2.5 s", sentence("{millis}", 2_500));
+        assertEquals("10 s", sentence("{seconds}", 10));
+        assertEquals("3 d", sentence("{seconds}", 3 * 86_400 + 59));
+        Alarm delay = Alarm.from(new Alarm.Cause("TOPIC_DELAY", "billing@orders"), 7_530, 0, "");
+        assertEquals(
+                "Consumer group billing@orders is 2 h 5 min behind", delay.message(Locale.ENGLISH));
+        assertEquals("消费组 billing@orders 的消费延迟为 2 小时 5 分钟", delay.message(Locale.CHINESE));
+    }
+
+    private static String sentence(String template, long value) {
+        return Alarm.from(new Alarm.Cause("NO_NAME_SERVER", ""), value, 0, "")
+                .fill(template, text -> text);
+    }
+
     /** Finds a name where it is a literal argument, or a constant of a class that raises alarms. */
     @Test
     void theCodeAndTheCatalogNameTheSameAlarms() throws IOException {
