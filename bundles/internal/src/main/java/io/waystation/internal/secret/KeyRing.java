@@ -2,6 +2,7 @@ package io.waystation.internal.secret;
 
 import io.waystation.internal.file.DurableFiles;
 import io.waystation.spi.WaystationException;
+import io.waystation.spi.text.Text;
 
 import org.jspecify.annotations.Nullable;
 
@@ -43,8 +44,8 @@ public final class KeyRing {
     private final Path data;
     private final Object lock;
     private final Map<String, SecretsKey> keys = new ConcurrentSkipListMap<>();
-    private volatile String problem = "";
-    private volatile String readProblem = "";
+    private volatile Text problem = Text.EMPTY;
+    private volatile Text readProblem = Text.EMPTY;
 
     /** Guarded by the lock. */
     private @Nullable SecretsKey current;
@@ -77,7 +78,7 @@ public final class KeyRing {
     }
 
     /** Returns why a key file cannot be written or read, or an empty string. */
-    public String problem() {
+    public Text problem() {
         return problem.isEmpty() ? readProblem : problem;
     }
 
@@ -113,7 +114,8 @@ public final class KeyRing {
             current = key;
             writeIfNeeded(stored);
             if (!problem.isEmpty() && !stored.ids.contains(key.id())) {
-                throw new WaystationException(WaystationException.Category.ERROR, problem);
+                throw new WaystationException(
+                        WaystationException.Category.ERROR, problem.toString());
             }
             return key;
         }
@@ -148,7 +150,7 @@ public final class KeyRing {
                                 Boolean.compare(one.equals(written), other.equals(written)))
                         .filter(file -> !Files.notExists(file))
                         .toList();
-        readProblem = "";
+        readProblem = Text.EMPTY;
         for (Path file : files) {
             read(file, stored);
         }
@@ -170,8 +172,11 @@ public final class KeyRing {
         } catch (IOException e) {
             stored.isDamaged = true;
             readProblem =
-                    "Cannot read the key file %s (%s): make the node's user its owner"
-                            .formatted(file, e);
+                    Text.of(
+                            "KEY_FILE_UNREADABLE",
+                            "Cannot read the key file {0} ({1}): make the node's user its owner",
+                            file,
+                            e);
         }
     }
 
@@ -204,7 +209,7 @@ public final class KeyRing {
     private void writeIfNeeded(Stored stored) {
         if (stored.ids.containsAll(keys.keySet())
                 && (current == null || current.id().equals(stored.current))) {
-            problem = "";
+            problem = Text.EMPTY;
             return;
         }
         StringBuilder text = new StringBuilder(HEADER);
@@ -215,15 +220,22 @@ public final class KeyRing {
         Path file = outside(data, FILE);
         try {
             replace(file, text.toString());
-            problem = "";
+            problem = Text.EMPTY;
         } catch (FileAlreadyExistsException e) {
             problem =
-                    "The key file %s was replaced while the node wrote it; the node will merge both"
-                            .formatted(file);
+                    Text.of(
+                            "KEY_FILE_REPLACED",
+                            "The key file {0} was replaced while the node wrote it; the node will"
+                                    + " merge both",
+                            file);
         } catch (IOException e) {
             problem =
-                    "Cannot write the key file %s (%s): check its directory's owner and free space"
-                            .formatted(file, e);
+                    Text.of(
+                            "KEY_FILE_UNWRITABLE",
+                            "Cannot write the key file {0} ({1}): check its directory's owner and"
+                                    + " free space",
+                            file,
+                            e);
         }
     }
 

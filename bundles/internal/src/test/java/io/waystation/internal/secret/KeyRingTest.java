@@ -71,6 +71,6 @@ final class KeyRingTest {
         String stored = Files.readString(file);
         assertTrue(stored.contains(lost.export()), "the operator's key");
         assertTrue(stored.contains(created.export()), "the node's key");
-        assertEquals("", ring.problem());
+        assertEquals("", ring.problem().toString());
     }
 }

@@ -9,6 +9,7 @@ import com.vaadin.flow.component.html.Paragraph;
 import io.waystation.management.cluster.plugin.PluginPanel;
 import io.waystation.webapp.ui.ConsoleView;
 import io.waystation.webapp.ui.DataGrid;
+import io.waystation.webapp.ui.ErrorMessages;
 
 import java.util.List;
 
@@ -36,7 +37,8 @@ final class PluginPanels extends Div {
                     new Paragraph(
                             getTranslation(
                                     "plugins.panelProblem",
-                                    ConsoleView.abbreviate(panel.problem()))));
+                                    ConsoleView.abbreviate(
+                                            ErrorMessages.translate(panel.problem())))));
             return;
         }
         add(new H3(ConsoleView.abbreviate(panel.title()) + " – " + panel.plugin()));

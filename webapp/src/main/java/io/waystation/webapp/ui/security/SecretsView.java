@@ -12,6 +12,7 @@ import io.waystation.management.security.secrets.Secrets;
 import io.waystation.management.security.secrets.SecretsStatus;
 import io.waystation.management.service.Operator;
 import io.waystation.webapp.ui.DataGrid;
+import io.waystation.webapp.ui.ErrorMessages;
 import io.waystation.webapp.ui.Form;
 import io.waystation.webapp.ui.Formats;
 import io.waystation.webapp.ui.LiveView;
@@ -66,7 +67,7 @@ public final class SecretsView extends LiveView<SecretsView.Data> {
         grid.badge(
                 "secrets.state",
                 node -> tone(node.state()).badge(getTranslation("secrets.state." + node.state())));
-        grid.text("secrets.problem", SecretsStatus.Node::problem);
+        grid.text("secrets.problem", node -> ErrorMessages.translate(node.problem()));
     }
 
     private static Status tone(SecretsStatus.State state) {

@@ -101,7 +101,7 @@ public final class TlsView extends LiveView<TlsStatus> {
         for (TlsStatus.NodeCertificates node : status.nodes()) {
             node.certificates().forEach(each -> rows.add(new Row(node.node(), node.mode(), each)));
             if (!node.problem().isEmpty()) {
-                warnings.add(node.node() + ": " + node.problem());
+                warnings.add(getTranslation("tls.problem", node.node(), node.problem()));
             }
         }
         if (isEnabled && !status.unreported().isEmpty()) {

@@ -2,9 +2,9 @@ package io.waystation.management.cluster.plugin;
 
 import io.waystation.management.cluster.plugin.PluginPanel.Part;
 import io.waystation.management.cluster.plugin.PluginPanel.Table;
-import io.waystation.management.cluster.plugin.PluginPanel.Text;
 import io.waystation.spi.console.ConsolePanel;
 import io.waystation.spi.console.PanelPart;
+import io.waystation.spi.text.Text;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -32,14 +32,14 @@ final class PanelSnapshot {
                 break;
             }
         }
-        return new PluginPanel(plugin, title, List.copyOf(copy.parts), copy.isFull(), "");
+        return new PluginPanel(plugin, title, List.copyOf(copy.parts), copy.isFull(), Text.EMPTY);
     }
 
     private void add(PanelPart part) {
         switch (part) {
             case PanelPart.Paragraph(String text) -> {
                 if (fits(List.of(text))) {
-                    parts.add(new Text(text));
+                    parts.add(new PluginPanel.Text(text));
                 }
             }
             case PanelPart.Table(List<String> header, List<List<String>> rows) -> {

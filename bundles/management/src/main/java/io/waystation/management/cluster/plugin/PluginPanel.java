@@ -11,7 +11,11 @@ import java.util.List;
  * @param problem the reason why the panel could not be read; otherwise empty
  */
 public record PluginPanel(
-        String plugin, String title, List<Part> parts, boolean isCut, String problem) {
+        String plugin,
+        String title,
+        List<Part> parts,
+        boolean isCut,
+        io.waystation.spi.text.Text problem) {
 
     /** A block of a panel's content. Blocks are displayed one below the other. */
     public sealed interface Part {}

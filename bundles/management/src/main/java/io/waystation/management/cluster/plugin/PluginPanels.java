@@ -27,6 +27,6 @@ public final class PluginPanels {
         if (failure.getCause() != null) {
             LOG.warn("The panel of plugin {} cannot be shown", plugin, failure.getCause());
         }
-        return new PluginPanel(plugin, "", List.of(), false, failure.getMessage());
+        return new PluginPanel(plugin, "", List.of(), false, failure.text());
     }
 }

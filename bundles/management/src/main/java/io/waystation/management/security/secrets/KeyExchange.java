@@ -9,6 +9,7 @@ import io.waystation.management.core.rpc.NodeCalls;
 import io.waystation.management.core.rpc.NodeOutcomes;
 import io.waystation.management.core.state.SecretCipher;
 import io.waystation.spi.NodeId;
+import io.waystation.spi.text.Text;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -152,7 +153,9 @@ final class KeyExchange implements SecretCipher.Peers, AutoCloseable {
         return calls.callAll(STATE, keyId)
                 .map(
                         (_, state) -> state,
-                        (node, _) -> new SecretsStatus.Node(node, SecretsStatus.State.UNKNOWN, ""));
+                        (node, _) ->
+                                new SecretsStatus.Node(
+                                        node, SecretsStatus.State.UNKNOWN, Text.EMPTY));
     }
 
     /** Returns whether a key is missing that the connected nodes did not have either. */

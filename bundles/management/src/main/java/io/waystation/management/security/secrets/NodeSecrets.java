@@ -193,7 +193,7 @@ public final class NodeSecrets implements CipherSource, NodeAlarmSource {
         } else if (cipher.isLocked() && exchange.hasSearchedInVain()) {
             alarms.add(new ReplicaAlarm(LOCKED_ALARM, "", 0, SecretCipher.LOCKED.toString()));
         }
-        String problem = ring.problem();
+        String problem = ring.problem().toString();
         if (!problem.isEmpty()) {
             alarms.add(new ReplicaAlarm("SECRETS_KEY_FILE", "", 0, problem));
         }

@@ -1,6 +1,7 @@
 package io.waystation.management.security.secrets;
 
 import io.waystation.management.core.state.SecretFeature;
+import io.waystation.spi.text.Text;
 
 import java.util.List;
 
@@ -52,7 +53,7 @@ public record SecretsStatus(
     /**
      * The state of one node.
      *
-     * @param problem why a key file cannot be written or read, or an empty string
+     * @param problem why a key file cannot be written or read; otherwise empty
      */
-    public record Node(String node, State state, String problem) {}
+    public record Node(String node, State state, Text problem) {}
 }

@@ -89,7 +89,9 @@ final class PluginPanelsTest {
         register("whole", () -> FINE);
         List<PluginPanel> read = panels.read();
         assertEquals(2, read.size());
-        assertEquals("java.lang.IllegalStateException: no <b>disk</b>", read.getFirst().problem());
+        assertEquals(
+                "java.lang.IllegalStateException: no <b>disk</b>",
+                read.getFirst().problem().toString());
         assertEquals(container.getSymbolicName(), read.getFirst().plugin());
         assertEquals("whole", read.getLast().title());
         assertEquals(List.of(new Text("fine")), read.getLast().parts());
@@ -137,9 +139,11 @@ final class PluginPanelsTest {
                     proceed.acquire();
                     return FINE;
                 });
-        assertEquals("no response within 10 ms", shortTimeout.read().getFirst().problem());
+        assertEquals(
+                "no response within 10 ms", shortTimeout.read().getFirst().problem().toString());
         Thread first = callers.take();
-        assertEquals("no response within 10 ms", shortTimeout.read().getFirst().problem());
+        assertEquals(
+                "no response within 10 ms", shortTimeout.read().getFirst().problem().toString());
 
         proceed.release();
         assertTrue(first.join(Duration.ofMinutes(1)));

@@ -128,13 +128,13 @@ final class SecretFormatTest implements SecretCipher.Peers {
         KeyRing ring = new KeyRing(home.resolve("data"));
         SecretsKey _ = ring.current();
         ring.reload();
-        assertTrue(ring.problem().startsWith("Cannot read"), ring.problem());
+        assertEquals("KEY_FILE_UNREADABLE", ring.problem().code());
 
         Path aside = home.resolve(KeyRing.FILE + ".damaged-1");
         Files.delete(aside);
         copy("keys-3", aside);
         assertEquals(Optional.of("pässword"), ring.decrypt(MAIL, stored.getOrDefault(MAIL, "")));
-        assertEquals("", ring.problem());
+        assertEquals("", ring.problem().toString());
     }
 
     @Test
