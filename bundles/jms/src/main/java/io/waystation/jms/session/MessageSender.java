@@ -58,11 +58,6 @@ final class MessageSender {
             SendOptions options,
             @Nullable CompletionListener completion)
             throws JMSException {
-        if (work.credit.hasFailure() && !asyncSends.isInListener()) {
-            // One exception then stands for all sends that were unconfirmed.
-            asyncSends.awaitBefore("send");
-            work.credit.throwFailure();
-        }
         ParsedDestination parsed = connection.syntax.parse(destination);
         List<JmsAddress> targets = parsed.targets();
         if (message == null) {
@@ -77,6 +72,14 @@ final class MessageSender {
         }
         JmsFields envelope = envelope(message, destination, parsed, options);
         Waiting waiting = completion == null ? waitingFor(message) : Waiting.NEVER;
+        // Other sends are spared, because a pool may have lent the session to unrelated code.
+        if (waiting == Waiting.IF_NEEDED
+                && work.credit.hasFailure()
+                && !asyncSends.isInListener()) {
+            // One exception then stands for all sends that were unconfirmed.
+            asyncSends.awaitBefore("send");
+            work.credit.throwFailure();
+        }
         byte[] body = envelope.get(JmsField.BODY, new byte[0]);
         checkSize("body", body.length, JmsProtocol.BODY_BYTES_MAX);
         if (body.length > JmsProtocol.CHUNK_BYTES_MAX / targets.size()) {

@@ -116,7 +116,7 @@ final class SessionWork {
 
     /** Adds a message to the current unit of work, just before it is passed to the application. */
     void addDelivery(JmsFields delivery) {
-        receivers.addCurrent();
+        receivers.add(delivery);
         try (Mutex.Hold hold = link.mutex().hold()) {
             current.addDelivery(delivery);
         }
@@ -131,7 +131,7 @@ final class SessionWork {
         // Use a separate unit of work, because the current one may hold a message that a listener
         // is still processing.
         UnitOfWork received = new UnitOfWork();
-        receivers.addCurrent();
+        receivers.add(delivery);
         received.addDelivery(delivery);
         try (Mutex.Hold hold = link.mutex().hold()) {
             if (isAborted) {

@@ -288,8 +288,8 @@ public final class JmsField<T> {
 
     /**
      * True in a {@code SEND} that has returned to the application on credit. It may exceed its
-     * destinations' limits by a bounded amount, and beyond that is {@link JmsError#BLOCKED}
-     * whatever the policy is.
+     * destinations' limits by a bounded amount, and beyond that is {@link JmsError#BLOCKED} for
+     * some seconds whatever the policy is.
      */
     public static final JmsField<Boolean> CREDITED = define(129, "CREDITED", FieldType.FLAG);
 

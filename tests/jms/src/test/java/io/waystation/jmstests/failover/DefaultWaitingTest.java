@@ -33,6 +33,7 @@ import javax.jms.JMSException;
 import javax.jms.Message;
 import javax.jms.MessageConsumer;
 import javax.jms.MessageProducer;
+import javax.jms.Queue;
 import javax.jms.ResourceAllocationException;
 import javax.jms.Session;
 
@@ -132,6 +133,27 @@ class DefaultWaitingTest extends JmsFixture {
         repeatUntilItDoesNotWait(this::sendNext);
     }
 
+    /** The thread that receives may hand the message to another, and wait for that one's send. */
+    @Test
+    void everyThreadWaitsForItsSendsWhileASessionReceivesPersistentMessages() throws Exception {
+        repeatUntilItDoesNotWait(this::sendNext);
+        Queue input = session.createTemporaryQueue();
+        MessageConsumer consumer = session.createConsumer(input);
+        MessageProducer source = session.createProducer(input);
+
+        source.send(session.createMessage(), DeliveryMode.NON_PERSISTENT, 4, 0);
+        next(consumer);
+        repeatUntilItDoesNotWait(this::sendNext);
+
+        source.send(session.createMessage());
+        next(consumer);
+        repeat(this::sendNext, BURST);
+        assertTrue(waits(this::sendNext));
+
+        session.close();
+        repeatUntilItDoesNotWait(this::sendNext);
+    }
+
     @Test
     void theOptionsMakeEveryCallWait() throws Exception {
         connectWith("blockOnAcknowledge=true&blockOnNonPersistentSend=true");
@@ -163,6 +185,31 @@ class DefaultWaitingTest extends JmsFixture {
     @Test
     void theFailureOfASendOnCreditIsThrownByTheClose() throws Exception {
         connectWith("callTimeoutMs=200");
+        loseASendOnCredit();
+
+        JMSException failure = assertThrows(JMSException.class, relayed::close);
+        assertTrue(failure.getMessage().startsWith("The earlier non-persistent send"));
+    }
+
+    /** A pool lends a session to unrelated code, which may have acknowledged what it sends. */
+    @Test
+    void theFailureOfASendOnCreditFailsNoPersistentSend() throws Exception {
+        connectWith("callTimeoutMs=200");
+        MessageConsumer reconnected =
+                relayed.createSession().createConsumer(queue, "JMSPriority = 9");
+        loseASendOnCredit();
+        assertThrows(JMSException.class, () -> sender.createConsumer(queue));
+        broker.resume();
+        session.createProducer(queue).send(session.createMessage(), DeliveryMode.PERSISTENT, 9, 0);
+        next(reconnected);
+
+        producer.send(sender.createTextMessage("persistent"), DeliveryMode.PERSISTENT, 4, 0);
+
+        JMSException failure = assertThrows(JMSException.class, this::sendNext);
+        assertTrue(failure.getMessage().startsWith("The earlier non-persistent send"));
+    }
+
+    private void loseASendOnCredit() throws Exception {
         Future<?> last;
         do {
             broker.relay.release();
@@ -172,9 +219,6 @@ class DefaultWaitingTest extends JmsFixture {
         } while (!returnsSoon(last));
 
         broker.interrupt();
-
-        JMSException failure = assertThrows(JMSException.class, relayed::close);
-        assertTrue(failure.getMessage().startsWith("The earlier non-persistent send"));
     }
 
     private void configure(Map<String, Object> settings) throws JMSException {

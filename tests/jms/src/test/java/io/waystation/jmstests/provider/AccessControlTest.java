@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Future;
 
+import javax.jms.Connection;
 import javax.jms.ConnectionFactory;
 import javax.jms.DeliveryMode;
 import javax.jms.JMSSecurityException;
@@ -60,11 +61,11 @@ class AccessControlTest extends JmsFixture {
                 JMSSecurityRuntimeException.class,
                 () -> secured.createContext(keys.accessKey(), "wrong"));
 
-        Session shop =
+        Connection asShop =
                 connect(
-                                new WaystationConnectionFactory(
-                                        cluster.url(), keys.accessKey(), keys.secretKey()))
-                        .createSession();
+                        new WaystationConnectionFactory(
+                                cluster.url(), keys.accessKey(), keys.secretKey()));
+        Session shop = asShop.createSession();
         assertEachThrows(
                 JMSSecurityException.class,
                 () -> sendIn(shop, queue, "a"),
@@ -84,8 +85,10 @@ class AccessControlTest extends JmsFixture {
                 });
         assertThrows(JMSSecurityException.class, consumer::receive);
 
-        // This thread has not received, so its non-persistent sends soon stop waiting.
-        MessageProducer producer = shop.createProducer(orders);
+        // Without a session that has received, non-persistent sends soon stop waiting.
+        shop.close();
+        Session sender = asShop.createSession();
+        MessageProducer producer = sender.createProducer(orders);
         producer.setDeliveryMode(DeliveryMode.NON_PERSISTENT);
         CountDownLatch sent = new CountDownLatch(1_000);
         Future<?> flood =
@@ -93,10 +96,12 @@ class AccessControlTest extends JmsFixture {
                         assertThrows(
                                 JMSSecurityException.class,
                                 () -> {
-                                    try (producer) { while (!Thread.interrupted()) {
- producer.send(shop.createMessage());
- sent.countDown();
- } }
+                                    try (producer) {
+                                        while (!Thread.interrupted()) {
+                                            producer.send(sender.createMessage());
+                                            sent.countDown();
+                                        }
+                                    }
                                 }));
         sent.await();
         cluster.commandAsAdministrator("client-user", "change", "shop", "--topic", "ORDERS*=SUB");

@@ -10,6 +10,7 @@ import static io.waystation.simulation.jms.Requests.numbered;
 import static io.waystation.simulation.jms.Requests.numbers;
 import static io.waystation.wire.jms.JmsField.ACKNOWLEDGED;
 import static io.waystation.wire.jms.JmsField.ATTEMPT;
+import static io.waystation.wire.jms.JmsField.BLOCKED_MS;
 import static io.waystation.wire.jms.JmsField.CLIENT_ID;
 import static io.waystation.wire.jms.JmsField.CREDIT;
 import static io.waystation.wire.jms.JmsField.CREDITED;
@@ -211,15 +212,15 @@ final class JmsWithoutWaitingTest {
     }
 
     @Test
-    void aCreditedSendExceedsALimitAndThenWaitsWhateverThePolicyIs() {
+    void aCreditedSendExceedsALimitAndThenWaitsForSomeTime() {
         other.configure(QUEUE, "messagesMax", 1L);
         other.configure(QUEUE, "blockTimeoutMs", 0L);
         other.call(SEND, numbered(QUEUE, 0, 1));
         other.call(SEND, numbered(QUEUE, 0, 10_000).with(CREDITED, true));
 
-        assertFails(
-                JmsError.BLOCKED,
-                () -> other.call(SEND, numbered(QUEUE, 0, 1).with(CREDITED, true)));
+        JmsFields credited = numbered(QUEUE, 0, 1).with(CREDITED, true);
+        assertFails(JmsError.BLOCKED, () -> other.call(SEND, credited.with(BLOCKED_MS, 9_999L)));
+        assertFails(JmsError.FULL, () -> other.call(SEND, credited.with(BLOCKED_MS, 10_000L)));
         assertFails(JmsError.FULL, () -> other.call(SEND, numbered(QUEUE, 0, 1)));
     }
 }

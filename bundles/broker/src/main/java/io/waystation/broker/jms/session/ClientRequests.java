@@ -311,7 +311,7 @@ public final class ClientRequests {
             if (request.is(JmsField.BATCH)) {
                 throw JmsError.BLOCKED.exception("A batch was refused. " + e.getMessage());
             }
-            throw request.is(JmsField.CREDITED) && e.responseCode() == JmsError.FULL.code()
+            throw SendCredits.waitsForRoom(request) && e.responseCode() == JmsError.FULL.code()
                     ? JmsError.BLOCKED.exception(String.valueOf(e.getMessage()))
                     : e;
         }

@@ -136,7 +136,7 @@ final class Publisher {
 
     /** Returns whether the application would not learn of a refusal from its call. */
     private static boolean isUnheard(JmsFields request) {
-        return request.is(JmsField.MUST_WAIT) || request.is(JmsField.CREDITED);
+        return request.is(JmsField.MUST_WAIT) || SendCredits.waitsForRoom(request);
     }
 
     private void countRefusal(byte[] encoded) {

@@ -23,12 +23,20 @@ final class SendCredits {
     private static final long ROOM_MESSAGES = 2L * JmsProtocol.UNCONFIRMED_SENDS_MAX;
     private static final long ROOM_BYTES = 2L * JmsProtocol.UNCONFIRMED_BYTES_MAX;
 
+    /** Limited, because the session's later sends and its close wait behind such a send. */
+    private static final long WAIT_MS_MAX = 10_000;
+
     private final QueueStore store;
     private final DestinationStorage storage;
 
     SendCredits(QueueStore store, DestinationStorage storage) {
         this.store = store;
         this.storage = storage;
+    }
+
+    /** Returns whether a send on credit still waits for room whatever the policy is. */
+    static boolean waitsForRoom(JmsFields send) {
+        return send.is(JmsField.CREDITED) && send.get(JmsField.BLOCKED_MS, 0L) < WAIT_MS_MAX;
     }
 
     /** Returns whether all destinations of a send that has succeeded are far from their limits. */
