@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.waystation.controller.DocumentType;
+import io.waystation.internal.store.BackupAttachments;
 import io.waystation.management.cluster.plugin.rollout.NodePlugins;
 import io.waystation.management.cluster.plugin.rollout.OptionalPlugin;
 import io.waystation.management.cluster.plugin.rollout.SharedJars;
@@ -14,12 +15,16 @@ import io.waystation.management.core.rpc.NodeCalls;
 import io.waystation.management.core.state.KeyValueCache;
 import io.waystation.simulation.embedded.ApiPort;
 import io.waystation.simulation.embedded.EmbeddedCluster.Shape;
+import io.waystation.simulation.restore.Restores;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -56,6 +61,31 @@ final class OptionalPluginsTest extends PluginCluster {
         restart(2);
         cluster.await("the deletion of the jar", () -> Files.notExists(copy(2, sha256)));
         assertEquals(List.of(), plugins(2).installed().list());
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"STANDALONE", "LISTED"})
+    void aRestoreInstallsAPluginThatWasRemovedSinceTheBackup(Shape shape) throws Exception {
+        startAtLatestLevel(shape, 1);
+        cluster.admin().put(OPTIONAL, Map.of());
+        Map<String, Object> request =
+                new HashMap<>(Restores.backUpNode(cluster, directory.resolve("backup")));
+        request.put("keepAccounts", false);
+        cluster.admin().delete(INSTALLED);
+
+        assertContains("installs the optional plugin " + NAME, Restores.start(cluster, request));
+        Restores.complete(cluster);
+        awaitVersions(ACTIVE);
+
+        // A node that imports the backup late does not undo a removal since the restore.
+        Path pending = node(0).data().resolve(BackupAttachments.PENDING);
+        cluster.await("the import", () -> Files.notExists(pending));
+        cluster.admin().delete(INSTALLED);
+        node(0).stop();
+        Files.copy(directory.resolve("backup").resolve(BackupAttachments.IN_BACKUP), pending);
+        restart(0);
+        cluster.await("the late import", () -> Files.notExists(pending));
+        assertFalse(cluster.admin().get(OPTIONAL).path("installed").asBoolean(true));
     }
 
     @Test

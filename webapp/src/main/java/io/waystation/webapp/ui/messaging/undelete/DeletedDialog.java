@@ -1,10 +1,13 @@
 package io.waystation.webapp.ui.messaging.undelete;
 
+import com.vaadin.flow.component.checkbox.Checkbox;
+
 import io.waystation.internal.call.DeletedObject;
 import io.waystation.internal.call.DeletedObject.Kind;
 import io.waystation.management.messaging.undelete.DeletedObjects;
 import io.waystation.webapp.ui.ConsoleView;
 import io.waystation.webapp.ui.DataGrid;
+import io.waystation.webapp.ui.DetailView;
 import io.waystation.webapp.ui.Form;
 import io.waystation.webapp.ui.RowActions;
 import io.waystation.webapp.ui.Rows;
@@ -13,15 +16,18 @@ import java.time.Duration;
 import java.util.List;
 import java.util.StringJoiner;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
 
 /** Lists recently deleted objects and undeletes them. Callers must hold the session lock. */
 public final class DeletedDialog {
 
     private final ConsoleView view;
     private final List<Kind> kinds;
+    private final Predicate<String> names;
     private final Rows<DeletedObject> rows = new Rows<>(DeletedObject::id);
 
-    private DeletedDialog(ConsoleView view, List<Kind> kinds) {
+    private DeletedDialog(ConsoleView view, List<Kind> kinds, Predicate<String> names) {
+        this.names = names;
         this.view = view;
         this.kinds = kinds;
     }
@@ -31,12 +37,45 @@ public final class DeletedDialog {
         view.action(
                 DeletedObjects.SEE_DELETED,
                 "recently-deleted",
-                () -> new DeletedDialog(view, List.of(kinds)).open());
+                () -> new DeletedDialog(view, List.of(kinds), _ -> true).open());
+    }
+
+    /** Makes the page of an object lead to its deletion, for as long as that can be undone. */
+    public static void linkFrom(DetailView<?> view, Kind kind) {
+        Predicate<String> names = name -> name.equals(view.name());
+        view.offerIfMissing(
+                view.button(
+                        "show-deleted", () -> new DeletedDialog(view, List.of(kind), names).open()),
+                operator ->
+                        operator.feature(DeletedObjects.class).list(kind).stream()
+                                .map(DeletedObject::name)
+                                .anyMatch(names));
     }
 
     /** Returns the consequence of a deletion, followed by how long it can be undone. */
     public static String withUndoNotice(ConsoleView view, Kind kind, String consequence) {
-        long windowMs = view.operator().feature(DeletedObjects.class).window(kind).windowMs();
+        return withWindow(
+                view,
+                consequence,
+                view.operator().feature(DeletedObjects.class).window(kind, false).windowMs());
+    }
+
+    /** Like {@link #withUndoNotice}, for a purge. */
+    public static String withPurgeNotice(ConsoleView view, Kind kind, String consequence) {
+        return withWindow(
+                view,
+                consequence,
+                view.operator().feature(DeletedObjects.class).window(kind, true).windowMs());
+    }
+
+    /** Returns the choice to make a purge permanent. */
+    public static Checkbox permanentChoice(ConsoleView view) {
+        Checkbox permanent = new Checkbox(view.getTranslation("undelete.permanent"));
+        permanent.setId("permanent");
+        return permanent;
+    }
+
+    private static String withWindow(ConsoleView view, String consequence, long windowMs) {
         return view.getTranslation(
                 windowMs == 0 ? "undelete.final" : "undelete.window",
                 consequence,
@@ -76,7 +115,9 @@ public final class DeletedDialog {
     private String state(DeletedObject deleted) {
         if (deleted.state() == DeletedObject.State.DELETED) {
             return view.getTranslation(
-                    deleted.nameInUse() ? "undelete.nameInUse" : "undelete.nameFree");
+                    deleted.purge()
+                            ? "undelete.purged"
+                            : deleted.nameInUse() ? "undelete.nameInUse" : "undelete.nameFree");
         }
         return deleted.problem().isEmpty()
                 ? view.getTranslation("undelete.restoring")
@@ -91,8 +132,11 @@ public final class DeletedDialog {
                     case JMS_QUEUE, JMS_TOPIC, JMS_SUBSCRIPTION -> "jms";
                 };
         StringJoiner effect = new StringJoiner(" ");
-        effect.add(view.getTranslation("undelete.effect." + family, deleted.messages()));
-        if (deleted.nameInUse()) {
+        effect.add(
+                view.getTranslation(
+                        (deleted.purge() ? "undelete.purge." : "undelete.effect.") + family,
+                        deleted.messages()));
+        if (deleted.nameInUse() && !deleted.purge()) {
             effect.add(view.getTranslation("undelete.merge." + family));
         }
         if (!deleted.rocketmqTopic().isEmpty()) {
@@ -129,6 +173,7 @@ public final class DeletedDialog {
                 kinds.stream()
                         .flatMap(kind ->
                                 view.operator().feature(DeletedObjects.class).list(kind).stream())
+                        .filter(each -> names.test(each.name()))
                         .toList());
     }
 }
