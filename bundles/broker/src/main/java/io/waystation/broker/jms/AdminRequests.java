@@ -15,7 +15,7 @@ import io.waystation.broker.jms.queue.QueueStore;
 import io.waystation.broker.jms.queue.Reply;
 import io.waystation.broker.jms.queue.Subscription;
 import io.waystation.broker.jms.queue.SubscriptionSpec;
-import io.waystation.broker.jms.session.Caller;
+import io.waystation.broker.jms.request.Caller;
 import io.waystation.broker.jms.session.ClientRequests;
 import io.waystation.broker.jms.session.Republisher;
 import io.waystation.broker.jms.session.XaBranch;

@@ -1,6 +1,6 @@
 package io.waystation.broker.jms;
 
-import io.waystation.broker.jms.session.JmsRequest;
+import io.waystation.broker.jms.request.JmsRequest;
 import io.waystation.wire.WireException;
 import io.waystation.wire.jms.JmsError;
 import io.waystation.wire.jms.JmsFields;

@@ -6,7 +6,7 @@ import io.waystation.broker.group.jms.JmsLog;
 import io.waystation.broker.group.jms.JmsPorts;
 import io.waystation.broker.group.retention.TrimHold;
 import io.waystation.broker.jms.queue.WorkBudget;
-import io.waystation.broker.jms.session.JmsRequest;
+import io.waystation.broker.jms.request.JmsRequest;
 import io.waystation.broker.jms.store.Rows;
 import io.waystation.broker.jms.store.Table;
 import io.waystation.internal.access.ClientAccess;

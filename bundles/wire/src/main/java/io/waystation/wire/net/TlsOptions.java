@@ -1,5 +1,8 @@
 package io.waystation.wire.net;
 
+import io.waystation.wire.keys.KeyStoreFile;
+import io.waystation.wire.keys.TrustFile;
+
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;

@@ -54,7 +54,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.waystation.broker.jms.session.Caller;
+import io.waystation.broker.jms.request.Caller;
 import io.waystation.broker.jms.store.Table;
 import io.waystation.internal.access.ClientRights;
 import io.waystation.internal.access.Permission;

@@ -25,7 +25,7 @@ import static io.waystation.wire.jms.JmsOperation.SET_CLIENT_ID;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.waystation.broker.jms.session.Caller;
+import io.waystation.broker.jms.request.Caller;
 import io.waystation.wire.jms.DeadLetterProperties;
 import io.waystation.wire.jms.JmsAddress;
 import io.waystation.wire.jms.JmsCommand;

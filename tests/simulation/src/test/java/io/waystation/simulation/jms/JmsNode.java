@@ -21,7 +21,7 @@ import io.waystation.broker.group.pop.PopListener;
 import io.waystation.broker.group.retention.RetentionListener;
 import io.waystation.broker.group.site.SiteSetup;
 import io.waystation.broker.jms.JmsService;
-import io.waystation.broker.jms.session.Caller;
+import io.waystation.broker.jms.request.Caller;
 import io.waystation.broker.jms.store.Table;
 import io.waystation.internal.access.AccessRules;
 import io.waystation.internal.access.OpenAccess;

@@ -28,7 +28,7 @@ import static io.waystation.wire.jms.JmsOperation.XA_START;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.waystation.broker.group.health.DiskUsage;
-import io.waystation.broker.jms.session.Caller;
+import io.waystation.broker.jms.request.Caller;
 import io.waystation.wire.jms.JmsAddress;
 import io.waystation.wire.jms.JmsError;
 import io.waystation.wire.jms.JmsFields;

@@ -18,7 +18,7 @@ import static io.waystation.wire.jms.JmsOperation.UNSUBSCRIBE;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.waystation.broker.jms.session.Caller;
+import io.waystation.broker.jms.request.Caller;
 import io.waystation.internal.access.AccessRules;
 import io.waystation.internal.access.ClientRights;
 import io.waystation.internal.access.Permission;

@@ -26,7 +26,7 @@ import static io.waystation.wire.jms.JmsOperation.UNSUBSCRIBE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
-import io.waystation.broker.jms.session.Caller;
+import io.waystation.broker.jms.request.Caller;
 import io.waystation.broker.jms.store.Table;
 import io.waystation.wire.jms.JmsAddress;
 import io.waystation.wire.jms.JmsCommand;

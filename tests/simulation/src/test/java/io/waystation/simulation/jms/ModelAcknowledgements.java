@@ -1,9 +1,9 @@
 package io.waystation.simulation.jms;
 
 import io.waystation.broker.jms.JmsService;
-import io.waystation.broker.jms.session.Caller;
-import io.waystation.broker.jms.session.ClientLink;
-import io.waystation.broker.jms.session.JmsRequest;
+import io.waystation.broker.jms.request.Caller;
+import io.waystation.broker.jms.request.ClientLink;
+import io.waystation.broker.jms.request.JmsRequest;
 import io.waystation.wire.WireException;
 import io.waystation.wire.jms.JmsFields;
 import io.waystation.wire.jms.JmsOperation;

@@ -31,9 +31,9 @@ import static io.waystation.wire.jms.JmsOperation.SEND;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.waystation.broker.jms.JmsService;
-import io.waystation.broker.jms.session.Caller;
-import io.waystation.broker.jms.session.ClientLink;
-import io.waystation.broker.jms.session.JmsRequest;
+import io.waystation.broker.jms.request.Caller;
+import io.waystation.broker.jms.request.ClientLink;
+import io.waystation.broker.jms.request.JmsRequest;
 import io.waystation.wire.WireException;
 import io.waystation.wire.jms.JmsAddress;
 import io.waystation.wire.jms.JmsCommand;

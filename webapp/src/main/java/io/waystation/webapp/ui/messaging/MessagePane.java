@@ -10,8 +10,8 @@ import io.waystation.management.messaging.browse.BodyFormat;
 import io.waystation.management.messaging.browse.PropertyLines;
 import io.waystation.management.messaging.jms.JmsBrowser;
 import io.waystation.management.messaging.jms.JmsMessage;
-import io.waystation.webapp.ui.CopyButton;
 import io.waystation.webapp.ui.Formats;
+import io.waystation.webapp.ui.component.CopyButton;
 
 import java.util.LinkedHashMap;
 import java.util.Map;

@@ -14,7 +14,7 @@ import io.waystation.management.messaging.browse.MessageQuery;
 import io.waystation.management.service.Operator;
 import io.waystation.webapp.ui.ConsoleView;
 import io.waystation.webapp.ui.Links;
-import io.waystation.webapp.ui.TimeField;
+import io.waystation.webapp.ui.component.TimeField;
 
 import java.util.List;
 import java.util.Map;

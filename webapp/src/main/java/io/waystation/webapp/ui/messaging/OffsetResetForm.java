@@ -14,7 +14,7 @@ import io.waystation.webapp.ui.ConsoleView;
 import io.waystation.webapp.ui.DataGrid;
 import io.waystation.webapp.ui.Form;
 import io.waystation.webapp.ui.Formats;
-import io.waystation.webapp.ui.TimeField;
+import io.waystation.webapp.ui.component.TimeField;
 
 import java.time.LocalDateTime;
 import java.util.List;

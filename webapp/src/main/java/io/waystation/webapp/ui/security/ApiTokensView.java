@@ -9,13 +9,13 @@ import com.vaadin.flow.router.Route;
 import io.waystation.management.core.auth.ApiToken;
 import io.waystation.management.core.auth.ApiTokens;
 import io.waystation.webapp.ui.ConsoleView;
-import io.waystation.webapp.ui.CopyButton;
 import io.waystation.webapp.ui.DataGrid;
 import io.waystation.webapp.ui.Form;
 import io.waystation.webapp.ui.Formats;
 import io.waystation.webapp.ui.MainLayout;
 import io.waystation.webapp.ui.RowActions;
 import io.waystation.webapp.ui.Rows;
+import io.waystation.webapp.ui.component.CopyButton;
 
 /** Lists, creates and revokes API tokens. */
 @Route(value = "tokens", layout = MainLayout.class)

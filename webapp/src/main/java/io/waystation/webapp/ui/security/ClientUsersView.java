@@ -18,13 +18,13 @@ import io.waystation.management.security.acl.ClientUsers;
 import io.waystation.management.security.acl.NewClientUser;
 import io.waystation.management.security.acl.SeenClient;
 import io.waystation.webapp.ui.ConsoleView;
-import io.waystation.webapp.ui.CopyButton;
 import io.waystation.webapp.ui.DataGrid;
 import io.waystation.webapp.ui.ErrorMessages;
 import io.waystation.webapp.ui.Form;
 import io.waystation.webapp.ui.MainLayout;
 import io.waystation.webapp.ui.RowActions;
 import io.waystation.webapp.ui.Rows;
+import io.waystation.webapp.ui.component.CopyButton;
 
 import java.util.List;
 import java.util.Map;

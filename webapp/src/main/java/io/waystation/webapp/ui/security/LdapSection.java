@@ -12,7 +12,7 @@ import io.waystation.webapp.ui.ConsoleView;
 import io.waystation.webapp.ui.Form;
 import io.waystation.webapp.ui.Panel;
 import io.waystation.webapp.ui.Status;
-import io.waystation.webapp.ui.TestReportList;
+import io.waystation.webapp.ui.component.TestReportList;
 
 import org.jspecify.annotations.Nullable;
 

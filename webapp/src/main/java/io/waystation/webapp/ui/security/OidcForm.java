@@ -15,8 +15,8 @@ import io.waystation.management.security.oidc.OidcSettings;
 import io.waystation.webapp.ui.ConsoleView;
 import io.waystation.webapp.ui.Form;
 import io.waystation.webapp.ui.Panel;
-import io.waystation.webapp.ui.TestReportList;
 import io.waystation.webapp.ui.WholeNumberField;
+import io.waystation.webapp.ui.component.TestReportList;
 
 import org.jspecify.annotations.Nullable;
 

@@ -12,9 +12,9 @@ import io.waystation.management.security.oidc.OidcConfiguration.OidcState;
 import io.waystation.management.security.oidc.OidcSettings;
 import io.waystation.management.security.oidc.OpenIdConnect;
 import io.waystation.webapp.ui.ConsoleView;
-import io.waystation.webapp.ui.CopyButton;
 import io.waystation.webapp.ui.Links;
 import io.waystation.webapp.ui.Panel;
+import io.waystation.webapp.ui.component.CopyButton;
 
 import java.util.stream.Collectors;
 import java.util.stream.Stream;

@@ -16,8 +16,8 @@ import io.waystation.management.security.syslog.SyslogRequest;
 import io.waystation.management.security.syslog.SyslogSettings;
 import io.waystation.webapp.ui.ConsoleView;
 import io.waystation.webapp.ui.Form;
-import io.waystation.webapp.ui.TestReportList;
 import io.waystation.webapp.ui.WholeNumberField;
+import io.waystation.webapp.ui.component.TestReportList;
 
 import java.util.Objects;
 

@@ -1,6 +1,7 @@
 package io.waystation.broker.jms.session;
 
 import io.waystation.broker.jms.queue.RecentProducers;
+import io.waystation.broker.jms.request.ClientLink;
 import io.waystation.broker.jms.store.Row;
 import io.waystation.broker.jms.store.RowWriter;
 import io.waystation.wire.jms.JmsProtocol;

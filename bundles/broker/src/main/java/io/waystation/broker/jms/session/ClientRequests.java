@@ -12,6 +12,8 @@ import io.waystation.broker.jms.queue.QueueSweeper;
 import io.waystation.broker.jms.queue.Reply;
 import io.waystation.broker.jms.queue.Subscription;
 import io.waystation.broker.jms.queue.UserQuota;
+import io.waystation.broker.jms.request.Caller;
+import io.waystation.broker.jms.request.JmsRequest;
 import io.waystation.broker.jms.store.Rows;
 import io.waystation.broker.jms.store.Table;
 import io.waystation.internal.access.AccessRules;

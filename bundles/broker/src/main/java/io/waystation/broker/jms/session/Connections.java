@@ -2,6 +2,8 @@ package io.waystation.broker.jms.session;
 
 import io.waystation.broker.jms.queue.Limit;
 import io.waystation.broker.jms.queue.Subscription;
+import io.waystation.broker.jms.request.Caller;
+import io.waystation.broker.jms.request.ClientLink;
 import io.waystation.broker.jms.store.Row;
 import io.waystation.broker.jms.store.RowWriter;
 import io.waystation.broker.jms.store.Rows;

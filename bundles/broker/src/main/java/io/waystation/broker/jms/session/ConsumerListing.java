@@ -2,6 +2,7 @@ package io.waystation.broker.jms.session;
 
 import io.waystation.broker.jms.queue.Destination;
 import io.waystation.broker.jms.queue.Subscription;
+import io.waystation.broker.jms.request.ClientLink;
 import io.waystation.wire.jms.JmsField;
 import io.waystation.wire.jms.JmsFields;
 

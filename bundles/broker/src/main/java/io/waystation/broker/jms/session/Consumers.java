@@ -6,6 +6,7 @@ import io.waystation.broker.jms.queue.Destination;
 import io.waystation.broker.jms.queue.QueueStore;
 import io.waystation.broker.jms.queue.Subscription;
 import io.waystation.broker.jms.queue.SubscriptionSpec;
+import io.waystation.broker.jms.request.Caller;
 import io.waystation.broker.jms.selector.Selector;
 import io.waystation.broker.jms.store.Table;
 import io.waystation.internal.access.AccessRules;

@@ -7,6 +7,7 @@ import io.waystation.broker.jms.queue.QueueStore;
 import io.waystation.broker.jms.queue.QueuedMessage;
 import io.waystation.broker.jms.queue.Subscription;
 import io.waystation.broker.jms.queue.WorkBudget;
+import io.waystation.broker.jms.request.ClientLink;
 import io.waystation.broker.jms.session.WaitingConsumers.Tier;
 import io.waystation.wire.jms.JmsAddress;
 import io.waystation.wire.jms.JmsField;

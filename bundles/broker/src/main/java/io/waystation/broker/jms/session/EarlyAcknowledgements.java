@@ -1,5 +1,6 @@
 package io.waystation.broker.jms.session;
 
+import io.waystation.broker.jms.request.ClientLink;
 import io.waystation.broker.jms.store.Rows;
 
 import java.util.HashSet;

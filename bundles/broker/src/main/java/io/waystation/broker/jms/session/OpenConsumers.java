@@ -4,6 +4,7 @@ import io.waystation.broker.jms.queue.Cursor;
 import io.waystation.broker.jms.queue.Limit;
 import io.waystation.broker.jms.queue.QueueStore;
 import io.waystation.broker.jms.queue.Subscription;
+import io.waystation.broker.jms.request.Caller;
 import io.waystation.broker.jms.selector.Selector;
 import io.waystation.broker.jms.store.Row;
 import io.waystation.broker.jms.store.RowWriter;

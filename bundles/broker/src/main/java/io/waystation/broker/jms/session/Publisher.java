@@ -8,6 +8,7 @@ import io.waystation.broker.jms.queue.QueueStore;
 import io.waystation.broker.jms.queue.QueuedMessage;
 import io.waystation.broker.jms.queue.Subscription;
 import io.waystation.broker.jms.queue.SubscriptionSpec;
+import io.waystation.broker.jms.request.Caller;
 import io.waystation.internal.access.Permission;
 import io.waystation.spi.alarm.ReplicaAlarms;
 import io.waystation.wire.WireException;

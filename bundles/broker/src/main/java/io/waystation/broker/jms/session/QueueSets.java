@@ -8,6 +8,7 @@ import io.waystation.broker.jms.queue.PatternIndex;
 import io.waystation.broker.jms.queue.QueueStore;
 import io.waystation.broker.jms.queue.Subscription;
 import io.waystation.broker.jms.queue.TopicSources;
+import io.waystation.broker.jms.request.Caller;
 import io.waystation.broker.jms.selector.Selector;
 import io.waystation.broker.jms.store.Row;
 import io.waystation.broker.jms.store.Table;

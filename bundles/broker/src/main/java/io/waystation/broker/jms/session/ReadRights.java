@@ -1,6 +1,7 @@
 package io.waystation.broker.jms.session;
 
 import io.waystation.broker.jms.queue.Subscription;
+import io.waystation.broker.jms.request.Caller;
 import io.waystation.internal.access.ClientRights;
 import io.waystation.internal.access.Permission;
 import io.waystation.internal.access.Permissions;

@@ -2,6 +2,7 @@ package io.waystation.broker.jms.session;
 
 import io.waystation.broker.jms.queue.Destination;
 import io.waystation.broker.jms.queue.QueueStore;
+import io.waystation.broker.jms.request.ClientLink;
 import io.waystation.wire.jms.JmsAddress;
 import io.waystation.wire.jms.JmsError;
 import io.waystation.wire.jms.JmsField;

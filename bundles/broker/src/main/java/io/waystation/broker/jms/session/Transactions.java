@@ -2,6 +2,7 @@ package io.waystation.broker.jms.session;
 
 import io.waystation.broker.jms.queue.Limit;
 import io.waystation.broker.jms.queue.QueueStore;
+import io.waystation.broker.jms.request.Caller;
 import io.waystation.broker.jms.session.Work.Size;
 import io.waystation.broker.jms.store.Row;
 import io.waystation.broker.jms.store.RowWriter;

@@ -4,6 +4,7 @@ import io.waystation.broker.jms.queue.Catalog;
 import io.waystation.broker.jms.queue.Limit;
 import io.waystation.broker.jms.queue.QueueStore;
 import io.waystation.broker.jms.queue.UserQuota;
+import io.waystation.broker.jms.request.Caller;
 import io.waystation.broker.jms.store.Payloads;
 import io.waystation.broker.jms.store.Row;
 import io.waystation.broker.jms.store.RowWriter;

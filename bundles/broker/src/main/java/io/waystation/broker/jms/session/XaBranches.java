@@ -1,6 +1,7 @@
 package io.waystation.broker.jms.session;
 
 import io.waystation.broker.jms.queue.Limit;
+import io.waystation.broker.jms.request.Caller;
 import io.waystation.broker.jms.session.XaBranch.State;
 import io.waystation.broker.jms.store.Row;
 import io.waystation.broker.jms.store.Rows;

@@ -1,7 +1,7 @@
 package io.waystation.broker.remoting.jms;
 
 import io.netty.buffer.PooledByteBufAllocator;
-import io.waystation.broker.jms.session.ClientLink;
+import io.waystation.broker.jms.request.ClientLink;
 import io.waystation.broker.rate.RateLimits;
 import io.waystation.broker.remoting.session.ClientProfile;
 import io.waystation.wire.jms.JmsFields;

@@ -1,8 +1,8 @@
 package io.waystation.broker.remoting.jms;
 
 import io.waystation.broker.jms.JmsService;
-import io.waystation.broker.jms.session.Caller;
-import io.waystation.broker.jms.session.JmsRequest;
+import io.waystation.broker.jms.request.Caller;
+import io.waystation.broker.jms.request.JmsRequest;
 import io.waystation.broker.rate.RateLimiter;
 import io.waystation.broker.rate.RateLimits;
 import io.waystation.internal.access.AccessRules;

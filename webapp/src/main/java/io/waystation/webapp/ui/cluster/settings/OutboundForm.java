@@ -13,7 +13,7 @@ import io.waystation.management.core.outbound.OutboundSettings;
 import io.waystation.management.core.outbound.OutboundSettings.OutboundStatus;
 import io.waystation.webapp.ui.ConsoleView;
 import io.waystation.webapp.ui.Form;
-import io.waystation.webapp.ui.TestReportList;
+import io.waystation.webapp.ui.component.TestReportList;
 
 /** The dialog that tests and saves the proxy and the company's CAs. */
 final class OutboundForm {

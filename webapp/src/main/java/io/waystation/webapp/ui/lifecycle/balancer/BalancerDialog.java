@@ -19,13 +19,13 @@ import io.waystation.management.lifecycle.balancer.BalancerPlan;
 import io.waystation.management.lifecycle.balancer.BalancerPlan.Listener;
 import io.waystation.management.lifecycle.balancer.LoadBalancer;
 import io.waystation.webapp.ui.ConsoleView;
-import io.waystation.webapp.ui.CopyButton;
 import io.waystation.webapp.ui.DataGrid;
 import io.waystation.webapp.ui.ErrorMessages;
 import io.waystation.webapp.ui.Form;
 import io.waystation.webapp.ui.HelpLink;
 import io.waystation.webapp.ui.Links;
-import io.waystation.webapp.ui.TextDownload;
+import io.waystation.webapp.ui.component.CopyButton;
+import io.waystation.webapp.ui.component.TextDownload;
 
 import java.util.stream.Collectors;
 import java.util.stream.Stream;

@@ -20,10 +20,10 @@ import io.waystation.management.lifecycle.setup.JoinTokens;
 import io.waystation.management.lifecycle.setup.NodeSetup;
 import io.waystation.management.service.Operator;
 import io.waystation.webapp.ui.ConsoleView;
-import io.waystation.webapp.ui.CopyButton;
 import io.waystation.webapp.ui.LiveView;
 import io.waystation.webapp.ui.MainLayout;
 import io.waystation.webapp.ui.Panel;
+import io.waystation.webapp.ui.component.CopyButton;
 import io.waystation.webapp.ui.lifecycle.resilience.RepairForm;
 import io.waystation.webapp.ui.lifecycle.resilience.ResiliencePanel;
 

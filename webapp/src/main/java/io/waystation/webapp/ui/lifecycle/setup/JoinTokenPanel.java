@@ -11,7 +11,7 @@ import io.waystation.management.lifecycle.setup.JoinTokens;
 import io.waystation.management.lifecycle.setup.NodeChoice;
 import io.waystation.management.lifecycle.setup.NodeSetup;
 import io.waystation.webapp.ui.ConsoleView;
-import io.waystation.webapp.ui.CopyButton;
+import io.waystation.webapp.ui.component.CopyButton;
 
 import java.util.List;
 import java.util.stream.Stream;

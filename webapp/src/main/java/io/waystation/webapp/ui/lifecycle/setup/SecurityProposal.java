@@ -11,7 +11,7 @@ import io.waystation.management.security.acl.AccessChoice;
 import io.waystation.management.security.acl.ClientUsers;
 import io.waystation.management.security.tls.TlsActions;
 import io.waystation.management.service.Operator;
-import io.waystation.webapp.ui.CopyButton;
+import io.waystation.webapp.ui.component.CopyButton;
 
 import java.util.UUID;
 

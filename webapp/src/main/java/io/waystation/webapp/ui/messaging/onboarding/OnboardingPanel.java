@@ -17,10 +17,10 @@ import io.waystation.management.messaging.onboarding.ExampleProgram;
 import io.waystation.management.messaging.onboarding.Onboarding;
 import io.waystation.webapp.ui.ClientLibraries;
 import io.waystation.webapp.ui.ConsoleView;
-import io.waystation.webapp.ui.CopyButton;
 import io.waystation.webapp.ui.CurrentUser;
 import io.waystation.webapp.ui.Status;
-import io.waystation.webapp.ui.TextDownload;
+import io.waystation.webapp.ui.component.CopyButton;
+import io.waystation.webapp.ui.component.TextDownload;
 
 import java.util.function.BiFunction;
 

@@ -15,7 +15,7 @@ import io.waystation.webapp.ui.ConsoleView;
 import io.waystation.webapp.ui.Form;
 import io.waystation.webapp.ui.Formats;
 import io.waystation.webapp.ui.Links;
-import io.waystation.webapp.ui.TimeField;
+import io.waystation.webapp.ui.component.TimeField;
 
 import org.jspecify.annotations.Nullable;
 

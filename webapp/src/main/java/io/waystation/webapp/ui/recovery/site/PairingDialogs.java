@@ -12,9 +12,9 @@ import io.waystation.management.recovery.site.SiteChanges;
 import io.waystation.management.recovery.site.SiteOverview;
 import io.waystation.management.recovery.site.SitePairing;
 import io.waystation.webapp.ui.ConsoleView;
-import io.waystation.webapp.ui.CopyButton;
 import io.waystation.webapp.ui.Form;
 import io.waystation.webapp.ui.PlanForm;
+import io.waystation.webapp.ui.component.CopyButton;
 
 import java.util.List;
 

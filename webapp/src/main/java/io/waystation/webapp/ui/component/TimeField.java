@@ -1,8 +1,10 @@
-package io.waystation.webapp.ui;
+package io.waystation.webapp.ui.component;
 
 import com.vaadin.flow.component.UI;
 import com.vaadin.flow.component.datepicker.DatePicker;
 import com.vaadin.flow.component.datetimepicker.DateTimePicker;
+
+import io.waystation.webapp.ui.Formats;
 
 import java.text.DateFormatSymbols;
 import java.time.Duration;

@@ -1,4 +1,4 @@
-package io.waystation.webapp.ui;
+package io.waystation.webapp.ui.component;
 
 import com.vaadin.flow.component.AttachEvent;
 import com.vaadin.flow.component.Component;

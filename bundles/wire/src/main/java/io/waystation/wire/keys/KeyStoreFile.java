@@ -1,4 +1,4 @@
-package io.waystation.wire.net;
+package io.waystation.wire.keys;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -32,7 +32,7 @@ import javax.net.ssl.TrustManager;
  * Supplies an SSL context that presents the client certificate in a file, and reads that file again
  * when it has been replaced. Thread-safe.
  */
-final class KeyStoreFile implements Supplier<SSLContext> {
+public final class KeyStoreFile implements Supplier<SSLContext> {
     private static final Logger LOG = LoggerFactory.getLogger(KeyStoreFile.class);
     private static final Pattern KEY =
             Pattern.compile("-----BEGIN ((?:[A-Z]+ )?)PRIVATE KEY-----([^-]*)");
@@ -49,7 +49,7 @@ final class KeyStoreFile implements Supplier<SSLContext> {
      * @param trust null for the JVM's default CAs
      * @throws IllegalArgumentException if the file is unusable
      */
-    KeyStoreFile(Path file, @Nullable String password, TrustManager @Nullable [] trust) {
+    public KeyStoreFile(Path file, @Nullable String password, TrustManager @Nullable [] trust) {
         this.file = file;
         this.password = password == null ? new char[0] : password.toCharArray();
         this.trust = trust;

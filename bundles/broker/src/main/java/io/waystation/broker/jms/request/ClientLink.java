@@ -1,4 +1,4 @@
-package io.waystation.broker.jms.session;
+package io.waystation.broker.jms.request;
 
 import io.waystation.wire.jms.JmsFields;
 

@@ -1,4 +1,4 @@
-package io.waystation.wire.net;
+package io.waystation.wire.keys;
 
 import org.jspecify.annotations.Nullable;
 

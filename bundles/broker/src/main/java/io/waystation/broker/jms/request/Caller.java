@@ -1,4 +1,4 @@
-package io.waystation.broker.jms.session;
+package io.waystation.broker.jms.request;
 
 import io.waystation.internal.access.ClientRights;
 import io.waystation.internal.access.Permission;
@@ -36,7 +36,8 @@ public record Caller(@Nullable ClientRights rights) {
         }
     }
 
-    String user() {
+    /** Returns the access key, or an empty string while access control is disabled. */
+    public String user() {
         return rights == null ? "" : rights.accessKey();
     }
 
@@ -44,7 +45,7 @@ public record Caller(@Nullable ClientRights rights) {
      * Returns whether this caller may use a connection or XA branch that was created by the given
      * user.
      */
-    boolean mayActFor(String owner) {
+    public boolean mayActFor(String owner) {
         return rights == null
                 || rights.isAdministrator()
                 || owner.isEmpty()

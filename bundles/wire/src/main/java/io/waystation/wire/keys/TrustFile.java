@@ -1,4 +1,4 @@
-package io.waystation.wire.net;
+package io.waystation.wire.keys;
 
 import org.jspecify.annotations.Nullable;
 
@@ -24,14 +24,14 @@ import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
 
 /** Reads the certificates that a client trusts. */
-final class TrustFile {
+public final class TrustFile {
     private static final int BYTES_MAX = 1 << 20;
     private static final Pattern PEM =
             Pattern.compile("-----BEGIN (?:CERTIFICATE|PKCS7)-----([^-]*)");
 
     private TrustFile() {}
 
-    static TrustManager[] managers(Path file, @Nullable String password) {
+    public static TrustManager[] managers(Path file, @Nullable String password) {
         try {
             TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
             trust.init(parse(read(file), password));

@@ -1,10 +1,13 @@
-package io.waystation.webapp.ui;
+package io.waystation.webapp.ui.component;
 
 import com.vaadin.flow.component.html.Div;
 import com.vaadin.flow.component.html.Paragraph;
 import com.vaadin.flow.component.html.Span;
 
 import io.waystation.management.TestReport;
+import io.waystation.webapp.ui.ConsoleView;
+import io.waystation.webapp.ui.ErrorMessages;
+import io.waystation.webapp.ui.Status;
 
 import java.util.function.Supplier;
 
