@@ -46,6 +46,9 @@ final class OrderedSends {
     private final BooleanSupplier isClosing;
     private final Condition changed;
 
+    /** Lets the broker count the sessions that have credit. */
+    private final long number;
+
     /** The sends without a final outcome, in order. */
     private final Deque<Send> open = new ArrayDeque<>();
 
@@ -85,6 +88,7 @@ final class OrderedSends {
         this.link = link;
         this.isClosing = isClosing;
         changed = link.mutex().newCondition();
+        number = link.nextNumber();
     }
 
     /**
@@ -186,6 +190,7 @@ final class OrderedSends {
                         .with(JmsField.MESSAGES, envelopes)
                         .with(JmsField.BATCH, sends.size() > 1 ? true : null)
                         .with(JmsField.CREDIT, claimed.isEmpty() ? null : true)
+                        .with(JmsField.STREAM, claimed.isEmpty() ? null : number)
                         .with(JmsField.CREDITED, isCredited ? true : null)
                         .with(JmsField.AFTER, after)
                         .with(JmsField.BLOCKED_MS, BlockedRequests.waitedMs(sends.get(0).startNs));

@@ -69,8 +69,8 @@ public enum JmsOperation {
      * <p>A send outside a transaction may have {@code STREAM} and {@code TOKEN}. If the stream's
      * last successful send had the same token, it succeeds and stores nothing.
      *
-     * <p>{@code CREDIT} asks whether further sends to these destinations need not wait. Those then
-     * have {@code CREDITED}.
+     * <p>{@code CREDIT} asks whether further sends to these destinations need not wait, for the
+     * session in {@code STREAM}. Those then have {@code CREDITED}.
      *
      * <p>A gateway may set {@code MUST_WAIT}, {@code MAY_EXCEED} and {@code UNLIMITED}. From
      * feature level 7, several messages may name the same {@code UPLOAD}, whose body is then stored

@@ -16,6 +16,7 @@ import static io.waystation.wire.jms.JmsField.CREDIT;
 import static io.waystation.wire.jms.JmsField.CREDITED;
 import static io.waystation.wire.jms.JmsField.DELIVERY_IDS;
 import static io.waystation.wire.jms.JmsField.DESTINATION;
+import static io.waystation.wire.jms.JmsField.STREAM;
 import static io.waystation.wire.jms.JmsOperation.ACKNOWLEDGE;
 import static io.waystation.wire.jms.JmsOperation.CREATE_DESTINATION;
 import static io.waystation.wire.jms.JmsOperation.HEARTBEAT;
@@ -44,6 +45,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.LongStream;
 
 /** Tests the master's part in acknowledgements and non-persistent sends that do not wait. */
 final class JmsWithoutWaitingTest {
@@ -191,6 +193,23 @@ final class JmsWithoutWaitingTest {
             assertEquals(JmsError.FULL.code(), e.responseCode());
         }
         assertEquals(limit, sent);
+    }
+
+    @Test
+    void onlyAsManySessionsHaveCreditAsTheLimitHasRoomFor() {
+        other.configure(QUEUE, "messagesMax", 9_000L);
+        long credited =
+                LongStream.range(0, 12)
+                        .mapToObj(session ->
+                                numbered(QUEUE, 0, 1).with(CREDIT, true).with(STREAM, session))
+                        .filter(send -> other.call(SEND, send).is(CREDIT))
+                        .count();
+
+        assertEquals((9_000 - 12) / UNCONFIRMED_SENDS_MAX, credited);
+
+        assertFalse(grantsCredit(QUEUE));
+        node.advanceTime(21_000);
+        assertTrue(grantsCredit(QUEUE));
     }
 
     @Test

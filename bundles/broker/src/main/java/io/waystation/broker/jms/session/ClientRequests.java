@@ -185,6 +185,7 @@ public final class ClientRequests {
         temporaries.forgetClosedWatchers();
         deliveries.releaseAbandonedGroups();
         branches.expire();
+        credits.expire();
     }
 
     /** Raises an alarm for each limit that is nearly reached. */
@@ -251,7 +252,8 @@ public final class ClientRequests {
         JmsFields result = new JmsFields();
         if (request.operation() == JmsOperation.HEARTBEAT) {
             early.countOf(connection).ifPresent(count -> result.with(JmsField.ACKNOWLEDGED, count));
-        } else if (request.fields().is(JmsField.CREDIT) && credits.grants(request.fields())) {
+        } else if (request.fields().is(JmsField.CREDIT)
+                && credits.grant(connection, request.fields())) {
             result.with(JmsField.CREDIT, true);
         }
         return result;

@@ -4,7 +4,6 @@ import io.waystation.broker.jms.queue.Destination;
 import io.waystation.broker.jms.queue.DestinationStorage;
 import io.waystation.broker.jms.queue.QueueStore;
 import io.waystation.broker.jms.queue.Subscription;
-import io.waystation.wire.WireException;
 import io.waystation.wire.jms.JmsAddress;
 import io.waystation.wire.jms.JmsField;
 import io.waystation.wire.jms.JmsFields;
@@ -12,16 +11,21 @@ import io.waystation.wire.jms.JmsProtocol;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
 
 /**
- * Decides whether a session may continue to send without waiting. Nothing is reserved for it:
- * credit ends while there is still room for twice its unconfirmed sends, so that it waits again
- * before it meets a limit.
+ * Decides whether a session may continue to send without waiting. Credit ends while a destination
+ * still has room for the unconfirmed sends of all sessions that have it, so that they wait again
+ * before they meet a limit.
  */
 final class SendCredits {
-    private static final long ROOM_MESSAGES = 2L * JmsProtocol.UNCONFIRMED_SENDS_MAX;
-    private static final long ROOM_BYTES = 2L * JmsProtocol.UNCONFIRMED_BYTES_MAX;
+    /** A session counts as a holder for at least this long after its last grant. */
+    private static final long PERIOD_NS = TimeUnit.SECONDS.toNanos(10);
 
     /** Limited, because the session's later sends and its close wait behind such a send. */
     private static final long WAIT_MS_MAX = 10_000;
@@ -29,9 +33,17 @@ final class SendCredits {
     private final QueueStore store;
     private final DestinationStorage storage;
 
+    // The sessions that were granted credit in this period, and in the previous one.
+    private Map<JmsAddress, Set<Holder>> holders = new HashMap<>();
+    private Map<JmsAddress, Set<Holder>> formerHolders = Map.of();
+    private long periodStartNs;
+
+    private record Holder(long connection, long session) {}
+
     SendCredits(QueueStore store, DestinationStorage storage) {
         this.store = store;
         this.storage = storage;
+        periodStartNs = store.clock().monotonicNs();
     }
 
     /** Returns whether a send on credit still waits for room whatever the policy is. */
@@ -40,33 +52,53 @@ final class SendCredits {
     }
 
     /** Returns whether all destinations of a send that has succeeded are far from their limits. */
-    boolean grants(JmsFields send) {
-        try {
-            store.payloads().requireRoom(ROOM_BYTES);
-        } catch (WireException full) {
-            return false;
-        }
+    boolean grant(ClientConnection sender, JmsFields send) {
+        Holder holder = new Holder(sender.number, send.get(JmsField.STREAM, 0L));
         return send.get(JmsField.MESSAGES, List.<byte[]>of()).stream()
                 .map(envelope -> JmsFields.peek(envelope, JmsField.DESTINATION))
                 .distinct()
-                .allMatch(this::hasRoom);
+                .allMatch(address -> grant(holder, address));
+    }
+
+    /** Forgets the sessions that have stopped sending. Call it regularly. */
+    void expire() {
+        long nowNs = store.clock().monotonicNs();
+        if (nowNs - periodStartNs >= PERIOD_NS) {
+            periodStartNs = nowNs;
+            formerHolders = holders;
+            holders = new HashMap<>();
+        }
     }
 
     /** A temporary destination can vanish at any time, which its senders must learn at once. */
-    private boolean hasRoom(@Nullable JmsAddress address) {
-        Destination destination =
-                address == null || address.isTemporary() ? null : store.catalog().find(address);
-        if (destination == null) {
+    private boolean grant(Holder holder, @Nullable JmsAddress address) {
+        if (address == null || address.isTemporary()) {
             return false;
         }
+        Destination destination = store.catalog().find(address);
+        long sessions =
+                1L
+                        + holders.getOrDefault(address, Set.of()).size()
+                        + formerHolders.getOrDefault(address, Set.of()).size();
+        boolean isGranted = destination != null && hasRoom(destination, sessions);
+        if (isGranted) {
+            holders.computeIfAbsent(address, _ -> new HashSet<>()).add(holder);
+        }
+        return isGranted;
+    }
+
+    private boolean hasRoom(Destination destination, long sessions) {
+        long messages = sessions * JmsProtocol.UNCONFIRMED_SENDS_MAX;
+        // A session waits only after the send that has filled its window.
+        long bytes = sessions * (JmsProtocol.UNCONFIRMED_BYTES_MAX + JmsProtocol.REQUEST_BYTES_MAX);
         for (Subscription target : store.catalog().sources().recipients(destination)) {
             // How near a linked topic is to its quota is not known here.
-            if (!target.accepts(ROOM_MESSAGES, ROOM_BYTES)
+            if (!target.accepts(messages, bytes)
                     || storage.refusalOf(target) != null
                     || target.spec().isBridge()) {
                 return false;
             }
         }
-        return true;
+        return store.payloads().hasRoom(bytes);
     }
 }

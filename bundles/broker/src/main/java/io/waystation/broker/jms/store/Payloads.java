@@ -80,9 +80,13 @@ public final class Payloads {
      * @throws io.waystation.wire.WireException if the disk is almost full
      */
     public void requireRoom(long bytes) {
-        if (log.isDiskFullFor(bytes)) {
+        if (!hasRoom(bytes)) {
             throw JmsError.FULL.exception("The broker's disk is almost full");
         }
+    }
+
+    public boolean hasRoom(long bytes) {
+        return !log.isDiskFullFor(bytes);
     }
 
     /**
