@@ -10,11 +10,13 @@ import static io.waystation.simulation.jms.Requests.numbered;
 import static io.waystation.simulation.jms.Requests.numbers;
 import static io.waystation.wire.jms.JmsField.ACKNOWLEDGED;
 import static io.waystation.wire.jms.JmsField.ATTEMPT;
+import static io.waystation.wire.jms.JmsField.BLOCKED_MS;
 import static io.waystation.wire.jms.JmsField.CLIENT_ID;
 import static io.waystation.wire.jms.JmsField.CREDIT;
 import static io.waystation.wire.jms.JmsField.CREDITED;
 import static io.waystation.wire.jms.JmsField.DELIVERY_IDS;
 import static io.waystation.wire.jms.JmsField.DESTINATION;
+import static io.waystation.wire.jms.JmsField.STREAM;
 import static io.waystation.wire.jms.JmsOperation.ACKNOWLEDGE;
 import static io.waystation.wire.jms.JmsOperation.CREATE_DESTINATION;
 import static io.waystation.wire.jms.JmsOperation.HEARTBEAT;
@@ -27,7 +29,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.waystation.broker.jms.session.Caller;
+import io.waystation.broker.jms.request.Caller;
 import io.waystation.internal.access.ClientRights;
 import io.waystation.internal.access.Permissions;
 import io.waystation.wire.WireException;
@@ -43,6 +45,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.LongStream;
 
 /** Tests the master's part in acknowledgements and non-persistent sends that do not wait. */
 final class JmsWithoutWaitingTest {
@@ -193,6 +196,23 @@ final class JmsWithoutWaitingTest {
     }
 
     @Test
+    void onlyAsManySessionsHaveCreditAsTheLimitHasRoomFor() {
+        other.configure(QUEUE, "messagesMax", 9_000L);
+        long credited =
+                LongStream.range(0, 12)
+                        .mapToObj(session ->
+                                numbered(QUEUE, 0, 1).with(CREDIT, true).with(STREAM, session))
+                        .filter(send -> other.call(SEND, send).is(CREDIT))
+                        .count();
+
+        assertEquals((9_000 - 12) / UNCONFIRMED_SENDS_MAX, credited);
+
+        assertFalse(grantsCredit(QUEUE));
+        node.advanceTime(21_000);
+        assertTrue(grantsCredit(QUEUE));
+    }
+
+    @Test
     void creditNeedsRoomInEverySubscriptionAndALastingDestination() {
         JmsAddress topic = JmsAddress.topic("NEWS");
         JmsAddress temporary = new JmsAddress(JmsAddress.Kind.TEMPORARY_QUEUE, "reply");
@@ -211,15 +231,15 @@ final class JmsWithoutWaitingTest {
     }
 
     @Test
-    void aCreditedSendExceedsALimitAndThenWaitsWhateverThePolicyIs() {
+    void aCreditedSendExceedsALimitAndThenWaitsForSomeTime() {
         other.configure(QUEUE, "messagesMax", 1L);
         other.configure(QUEUE, "blockTimeoutMs", 0L);
         other.call(SEND, numbered(QUEUE, 0, 1));
         other.call(SEND, numbered(QUEUE, 0, 10_000).with(CREDITED, true));
 
-        assertFails(
-                JmsError.BLOCKED,
-                () -> other.call(SEND, numbered(QUEUE, 0, 1).with(CREDITED, true)));
+        JmsFields credited = numbered(QUEUE, 0, 1).with(CREDITED, true);
+        assertFails(JmsError.BLOCKED, () -> other.call(SEND, credited.with(BLOCKED_MS, 9_999L)));
+        assertFails(JmsError.FULL, () -> other.call(SEND, credited.with(BLOCKED_MS, 10_000L)));
         assertFails(JmsError.FULL, () -> other.call(SEND, numbered(QUEUE, 0, 1)));
     }
 }

@@ -12,6 +12,8 @@ import io.waystation.broker.jms.queue.QueueSweeper;
 import io.waystation.broker.jms.queue.Reply;
 import io.waystation.broker.jms.queue.Subscription;
 import io.waystation.broker.jms.queue.UserQuota;
+import io.waystation.broker.jms.request.Caller;
+import io.waystation.broker.jms.request.JmsRequest;
 import io.waystation.broker.jms.store.Rows;
 import io.waystation.broker.jms.store.Table;
 import io.waystation.internal.access.AccessRules;
@@ -183,6 +185,7 @@ public final class ClientRequests {
         temporaries.forgetClosedWatchers();
         deliveries.releaseAbandonedGroups();
         branches.expire();
+        credits.expire();
     }
 
     /** Raises an alarm for each limit that is nearly reached. */
@@ -249,7 +252,8 @@ public final class ClientRequests {
         JmsFields result = new JmsFields();
         if (request.operation() == JmsOperation.HEARTBEAT) {
             early.countOf(connection).ifPresent(count -> result.with(JmsField.ACKNOWLEDGED, count));
-        } else if (request.fields().is(JmsField.CREDIT) && credits.grants(request.fields())) {
+        } else if (request.fields().is(JmsField.CREDIT)
+                && credits.grant(connection, request.fields())) {
             result.with(JmsField.CREDIT, true);
         }
         return result;
@@ -315,7 +319,7 @@ public final class ClientRequests {
             if (request.is(JmsField.BATCH)) {
                 throw JmsError.BLOCKED.exception("A batch was refused. " + e.getMessage());
             }
-            throw request.is(JmsField.CREDITED) && e.responseCode() == JmsError.FULL.code()
+            throw SendCredits.waitsForRoom(request) && e.responseCode() == JmsError.FULL.code()
                     ? JmsError.BLOCKED.exception(String.valueOf(e.getMessage()))
                     : e;
         }

@@ -8,6 +8,7 @@ import io.waystation.broker.jms.queue.QueueStore;
 import io.waystation.broker.jms.queue.QueuedMessage;
 import io.waystation.broker.jms.queue.Subscription;
 import io.waystation.broker.jms.queue.SubscriptionSpec;
+import io.waystation.broker.jms.request.Caller;
 import io.waystation.internal.access.Permission;
 import io.waystation.spi.alarm.ReplicaAlarms;
 import io.waystation.wire.WireException;
@@ -136,7 +137,7 @@ final class Publisher {
 
     /** Returns whether the application would not learn of a refusal from its call. */
     private static boolean isUnheard(JmsFields request) {
-        return request.is(JmsField.MUST_WAIT) || request.is(JmsField.CREDITED);
+        return request.is(JmsField.MUST_WAIT) || SendCredits.waitsForRoom(request);
     }
 
     private void countRefusal(byte[] encoded) {
