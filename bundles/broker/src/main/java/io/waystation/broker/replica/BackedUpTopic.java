@@ -4,8 +4,10 @@ import io.waystation.broker.group.format.EntryCodec;
 import io.waystation.broker.group.format.ReclaimEntry;
 import io.waystation.broker.group.format.StateKeys;
 import io.waystation.broker.group.format.TopicSettings;
+import io.waystation.broker.group.state.DeletionState;
 import io.waystation.internal.store.BackupRecords;
 import io.waystation.internal.store.BackupTopics;
+import io.waystation.internal.store.StateChanges;
 import io.waystation.internal.store.StateTable;
 import io.waystation.spi.log.BatchRecord;
 import io.waystation.spi.log.EntryKind;
@@ -26,6 +28,7 @@ final class BackedUpTopic {
 
     private final String name;
     private final Map<Long, Long> firstOffsets = new HashMap<>();
+    private final DeletionState deletions = new DeletionState();
     private @Nullable TopicSettings settings;
     private long trimmedPosition;
 
@@ -49,6 +52,7 @@ final class BackedUpTopic {
     private void load(StateTable state) {
         byte[] row = state.get(StateKeys.named(StateKeys.TOPIC, name));
         settings = row == null ? null : EntryCodec.topic(ByteBuffer.wrap(row));
+        deletions.load(state);
     }
 
     private void apply(BatchRecord record) {
@@ -56,6 +60,7 @@ final class BackedUpTopic {
         while (entry.next()) {
             switch (entry.kind()) {
                 case EntryKind.TOPIC -> applyTopic(entry.body());
+                case EntryKind.DELETION -> deletions.apply(entry.body(), new StateChanges());
                 case EntryKind.TRIM ->
                         trimmedPosition = Math.max(trimmedPosition, entry.body().getLong());
                 case EntryKind.RECLAIM ->
@@ -82,7 +87,8 @@ final class BackedUpTopic {
         long queue = MessageEntry.queue(message);
         long offset = MessageEntry.offset(message);
         if (message.position() >= trimmedPosition
-                && offset >= firstOffsets.getOrDefault(queue, 0L)) {
+                && offset >= firstOffsets.getOrDefault(queue, 0L)
+                && offset >= deletions.purgedBefore(queue)) {
             sink.message((int) queue, offset, MessageEntry.message(message.entry()));
         }
     }

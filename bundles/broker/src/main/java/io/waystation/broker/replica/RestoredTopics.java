@@ -3,7 +3,9 @@ package io.waystation.broker.replica;
 import io.waystation.broker.group.format.EntryCodec;
 import io.waystation.broker.group.format.StateKeys;
 import io.waystation.broker.group.format.TopicSettings;
+import io.waystation.broker.group.state.DeletionState;
 import io.waystation.broker.group.state.LogReplay;
+import io.waystation.broker.group.state.PurgedStore;
 import io.waystation.internal.store.BackupRecords;
 import io.waystation.internal.store.BackupTopics;
 import io.waystation.internal.store.GroupStore;
@@ -40,12 +42,15 @@ public final class RestoredTopics implements BackupTopics {
             byte[] row = store.state().get(StateKeys.named(StateKeys.TOPIC, topic));
             if (row != null) {
                 TopicSettings settings = EntryCodec.topic(ByteBuffer.wrap(row));
+                DeletionState deletions = new DeletionState();
+                deletions.load(store.state());
+                GroupStore visible = new PurgedStore(store, deletions);
                 // Queues that were removed from the settings can still hold messages.
                 int count = Math.max(settings.queues(), store.queueIdLimit(settings.number()));
                 reader.accept(
                         new Content(
                                 IntStream.range(0, count)
-                                        .mapToObj(id -> store.queue(settings.queue(id)))
+                                        .mapToObj(id -> visible.queue(settings.queue(id)))
                                         .toList(),
                                 settings.isOrdered()));
             }

@@ -34,11 +34,9 @@ record RestoreSwitch(Home home) {
     private static final List<String> OUTDATED =
             List.of(PendingRestore.REQUEST, RestoredGroup.PENDING);
 
-    private static final String IDENTITY = "cluster.properties";
-
     /** The files that belong to the cluster that a restore replaces. */
     private static final List<String> OF_CLUSTER =
-            List.of("controller", IDENTITY, "rejoining", "standalone-groups");
+            List.of("controller", NodeReset.CLUSTER_STATE, "rejoining", "standalone-groups");
 
     /** The marker of an offline restore that an earlier release did not complete. */
     private static final String INCOMPLETE = "restore.incomplete";
@@ -127,7 +125,7 @@ record RestoreSwitch(Home home) {
      * a new series and do not displace the earlier ones. It keeps its feature level.
      */
     private void stageNewId(StagedRestore staged) throws IOException {
-        Path current = home.data().resolve(IDENTITY);
+        Path current = home.data().resolve(NodeReset.CLUSTER_STATE);
         if (Files.exists(current)
                 && Files.notExists(staged.content().resolve(StagedRestore.NEW_NODE))) {
             String renewed =
@@ -135,7 +133,7 @@ record RestoreSwitch(Home home) {
                             .replaceAll(
                                     "(?m)^(clusterId|confirmedId)=.*", "$1=" + UUID.randomUUID());
             DurableFiles.replace(
-                    staged.content().resolve(IDENTITY),
+                    staged.content().resolve(NodeReset.CLUSTER_STATE),
                     renewed.getBytes(StandardCharsets.ISO_8859_1));
         }
     }

@@ -81,10 +81,11 @@ final class SessionTest {
         nodes.createTopic("T", 1);
         client.send(message("T", "purged"));
         Object positions = nodes.administrator().get("/topics/T/purge").path("positions");
-        nodes.administrator().post("/topics/T/purge", Map.of("positions", positions));
         client.send(message("T", "before"));
         long beforeMs = System.currentTimeMillis();
         nodes.await("the next millisecond", () -> System.currentTimeMillis() > beforeMs);
+        // A queue that a purge has emptied would count as new, and be read from its start.
+        nodes.administrator().post("/topics/T/purge", Map.of("positions", positions));
         nodes.createGroup("created", 16, false);
         client.send(message("T", "after"));
 

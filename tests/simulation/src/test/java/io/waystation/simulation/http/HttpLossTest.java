@@ -119,11 +119,12 @@ final class HttpLossTest {
         createInOneGroup("aged");
         send("aged", "purged", 20);
         JsonNode purge = node.administrator().get("/topics/aged/purge");
-        node.administrator()
-                .post("/topics/aged/purge", Map.of("positions", purge.path("positions")));
         send("aged", "before", 3);
         long beforeMs = System.currentTimeMillis();
         node.await("the next millisecond", () -> System.currentTimeMillis() > beforeMs);
+        // A queue that a purge has emptied would count as new, and be read from its start.
+        node.administrator()
+                .post("/topics/aged/purge", Map.of("positions", purge.path("positions")));
         Instant creation = Instant.now();
         node.createGroup("created", 16, false);
         send("aged", "after", 10);

@@ -41,11 +41,7 @@ final class ReclaimedRestoreTest {
             Restores.backUpCluster(cluster, directory.resolve("backups"));
             long betweenMs = System.currentTimeMillis();
             kept.putAll(fill(cluster));
-            JsonNode preview = cluster.admin().get("/topics/bulk/purge");
-            cluster.admin()
-                    .post(
-                            "/topics/bulk/purge",
-                            Map.of("permanent", true, "positions", preview.path("positions")));
+            purge(cluster, "bulk", true);
             cluster.await("rewritten segments", () -> allHaveSparseSegments(cluster));
             cluster.admin().post("/cluster-backups", Map.of());
             Restores.awaitClusterBackups(cluster, 2);
@@ -61,11 +57,45 @@ final class ReclaimedRestoreTest {
             for (String node : cluster.ids()) {
                 cluster.handOverTo(node);
                 kept.put(cluster.send(node), node);
-                try (RawClient client = new RawClient(cluster.master(), 20_000)) {
-                    assertEquals(kept, client.read("orders", 0));
-                    assertEquals(0, client.read("bulk", 0).size());
-                }
+                assertEquals(kept, read(cluster, "orders"));
+                assertEquals(Map.of(), read(cluster, "bulk"));
             }
+        }
+    }
+
+    @Test
+    void aPurgeIsUndoneByAnotherMasterAfterARewrite(@TempDir Path directory) throws Exception {
+        try (EmbeddedCluster cluster = new EmbeddedCluster(directory, Shape.LISTED, 2, Map.of())) {
+            NavigableMap<Long, String> kept = fill(cluster);
+            kept.putAll(fill(cluster));
+            purge(cluster, "orders", false);
+            purge(cluster, "bulk", true);
+            cluster.await("rewritten segments", () -> allHaveSparseSegments(cluster));
+            Restores.backUpCluster(cluster, directory.resolve("backups"));
+            assertTopicIsCopied(cluster, "orders", 0);
+            for (String node : cluster.ids()) {
+                cluster.handOverTo(node);
+                assertEquals(Map.of(), read(cluster, "orders"));
+            }
+
+            cluster.admin().post("/deleted/topic/undelete", Map.of("name", "orders"));
+
+            for (String node : cluster.ids()) {
+                cluster.handOverTo(node);
+                assertEquals(kept, read(cluster, "orders"));
+            }
+        }
+    }
+
+    private static void purge(EmbeddedCluster cluster, String topic, boolean isPermanent) {
+        String path = "/topics/" + topic + "/purge";
+        JsonNode positions = cluster.admin().get(path).path("positions");
+        cluster.admin().post(path, Map.of("permanent", isPermanent, "positions", positions));
+    }
+
+    private static Map<Long, String> read(EmbeddedCluster cluster, String topic) throws Exception {
+        try (RawClient client = new RawClient(cluster.master(), 20_000)) {
+            return client.read(topic, 0);
         }
     }
 

@@ -21,6 +21,8 @@ import io.waystation.wire.ResponseCode;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -227,8 +229,9 @@ final class TopicRestoreTest {
         }
     }
 
-    @Test
-    void aPointInTimeHasThePurgesAndUndeletesBeforeIt() throws Exception {
+    @ParameterizedTest
+    @ValueSource(strings = {"--permanent", "--permanent=false"})
+    void aPointInTimeHasThePurgesAndUndeletesBeforeIt(String option) throws Exception {
         try (EmbeddedCluster cluster =
                         new EmbeddedCluster(directory, Shape.STANDALONE, 1, Map.of());
                 ApiPort port = new ApiPort(cluster.nodes.getFirst())) {
@@ -240,7 +243,7 @@ final class TopicRestoreTest {
             node.execute("undelete", "topic", "orders");
             cluster.send("second");
             Instant undeleted = pointInTime(cluster);
-            node.execute("retention", "purge", "orders", "--yes", "--permanent");
+            node.execute("retention", "purge", "orders", "--yes", option);
             cluster.send("third");
             Instant purged = pointInTime(cluster);
             cluster.send("later");

@@ -87,8 +87,7 @@ final class ConsumerStartTest {
     void aConsumerThatRestartsInItsGroupsFirstMinute() throws Exception {
         String name = "restarted";
         node.createTopic(name, QUEUES);
-        purgeFirstMessages(name);
-        send(name, QUEUES);
+        purgeFirstMessages(name, QUEUES);
         try (RawClient raw = new RawClient("127.0.0.1:" + node.brokerPort(0), 20_000)) {
             RemotingCommand query =
                     RemotingCommand.request(RequestCode.QUERY_CONSUMER_OFFSET)
@@ -150,16 +149,19 @@ final class ConsumerStartTest {
     /** Returns the name of a topic that has lost its first messages, and of its consumer group. */
     private static String leaveBacklog(String name) throws Exception {
         node.createTopic(name, QUEUES);
-        purgeFirstMessages(name);
+        purgeFirstMessages(name, BACKLOG);
         client.puller(name).commit(queue(name, 0), 1);
-        send(name, BACKLOG);
         assertEquals(BACKLOG, client.admin().groupCount(name).messages());
         return name;
     }
 
-    private static void purgeFirstMessages(String name) throws Exception {
+    /** Leaves messages in each queue, because one that a purge has emptied counts as new. */
+    private static void purgeFirstMessages(String name, int remaining) throws Exception {
         send(name, QUEUES);
         Object positions = node.administrator().get("/topics/" + name + "/purge").path("positions");
+        send(name, remaining);
+        long sentMs = System.currentTimeMillis();
+        node.await("the next millisecond", () -> System.currentTimeMillis() > sentMs);
         node.administrator().post("/topics/" + name + "/purge", Map.of("positions", positions));
     }
 

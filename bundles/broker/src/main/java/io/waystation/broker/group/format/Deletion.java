@@ -98,7 +98,7 @@ public record Deletion(long id, Phase phase, long timeMs, long heldPosition, Sub
      *
      * @param offsets where they begin in each queue
      * @param ends where they end
-     * @param readers the offsets of the consumer groups that had not read them all
+     * @param readers each consumer group's offsets in the queues where it had not read them all
      */
     public record OfPurge(
             TopicSettings topic,

@@ -46,6 +46,13 @@ public final class Purges {
         }
     }
 
+    /** Returns the consumer groups that have an applied position in a topic. */
+    public List<String> readers(TopicSettings topic) {
+        return undo.overlay.consumerGroups(topic).stream()
+                .filter(group -> parts.view().queues().isReader(group, topic))
+                .toList();
+    }
+
     /** Writes a purge. If it is permanent, so are the topic's earlier ones. */
     void write(TopicSettings topic, RetentionPlan plan, boolean isPermanent) {
         Deletion.OfPurge purge = describe(topic, plan.cuts().firstOffsets);
@@ -62,9 +69,7 @@ public final class Purges {
         }
     }
 
-    /**
-     * Makes all purges final, because the disk needs their space. Returns whether there were any.
-     */
+    /** Makes all purges final, because their space is needed. Returns whether there were any. */
     boolean releaseSpace() {
         List<Deletion> all = active().toList();
         makeFinal(all);
@@ -99,15 +104,15 @@ public final class Purges {
         Map<Long, Long> starts = new TreeMap<>();
         ends.keySet().forEach(queue -> starts.put(queue, parts.view().queue(queue).minOffset()));
         Map<String, Map<Long, Long>> readers = new TreeMap<>();
-        for (String group : undo.overlay.consumerGroups(topic)) {
+        for (String group : readers(topic)) {
+            Map<Long, Long> offsets = new TreeMap<>();
             ends.forEach((queue, end) -> {
                 long unread = parts.view().queues().firstUnread(group, topic, queue.intValue());
-                if (unread < end
-                        && (parts.view().queues().isReader(group, topic)
-                                || parts.view().hasPopPosition(group, queue))) {
-                    readers.computeIfAbsent(group, _ -> new TreeMap<>()).put(queue, unread);
+                if (unread < end) {
+                    offsets.put(queue, unread);
                 }
             });
+            readers.put(group, offsets);
         }
         return new Deletion.OfPurge(topic, starts, ends, readers);
     }

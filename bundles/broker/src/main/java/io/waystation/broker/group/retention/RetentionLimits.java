@@ -115,6 +115,11 @@ record RetentionLimits(
                 Math.min(rules.diskPercent() - DISK_WARNING_POINTS, DISK_WARNING_PERCENT_MAX));
     }
 
+    /** Returns whether the disk or the size limit has reached its warning level. */
+    boolean isShortOfSpace() {
+        return bytesOverWarning() > 0 || finder.bytesBefore(in(Mode.WARNING).bySize()) > 0;
+    }
+
     /** Returns the most disk space that deleting all messages before a position frees. */
     long bytesFreedAt(long position) {
         return Math.max(0, finder.bytesBefore(position) - pinnedBytes.getAsLong());

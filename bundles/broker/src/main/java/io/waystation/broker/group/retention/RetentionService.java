@@ -119,7 +119,7 @@ public final class RetentionService implements GroupFeature {
         writer =
                 new RetentionWriter(
                         parts, environment, clockGuard, scanners.removals(), alarms, report);
-        purges = new Purges(parts, writer, () -> limits().bytesOverWarning() > 0);
+        purges = new Purges(parts, writer, () -> limits().isShortOfSpace());
         holds.put("purged messages", purges::firstNeeded, EnumSet.of(TrimHold.Step.TRIM));
         policies =
                 new PolicyCommands(
@@ -338,7 +338,7 @@ public final class RetentionService implements GroupFeature {
             return;
         }
         writer.checkpointIfDue(hasAgeLimit());
-        if (exact.bytesOverWarning() > 0 && purges.releaseSpace()) {
+        if (exact.isShortOfSpace() && purges.releaseSpace()) {
             return;
         }
         long positionMax = unconfirmed.positionMax(exact);

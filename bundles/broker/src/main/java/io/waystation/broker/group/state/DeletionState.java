@@ -41,7 +41,7 @@ public final class DeletionState {
     }
 
     /** Returns the offset before which purges hide a queue's messages, or 0. */
-    long purgedBefore(long queue) {
+    public long purgedBefore(long queue) {
         List<Long> ends = hasPurges() ? purgeEnds.get(queue) : null;
         return ends == null ? 0 : Collections.max(ends);
     }
@@ -66,14 +66,16 @@ public final class DeletionState {
         return topics.containsKey((int) (queue >>> Integer.SIZE));
     }
 
-    void load(StateTable table) {
+    /** Reads the stored deletions. */
+    public void load(StateTable table) {
         StateKeys.scan(
                 table,
                 StateKeys.DELETION,
                 (_, value) -> put(Deletion.decode(ByteBuffer.wrap(value))));
     }
 
-    void apply(ByteBuffer body, StateChanges changes) {
+    /** Applies the body of a {@code DELETION} entry. */
+    public void apply(ByteBuffer body, StateChanges changes) {
         long id = body.getLong(body.position());
         byte[] key =
                 ByteBuffer.allocate(1 + Long.BYTES).put(StateKeys.DELETION).putLong(id).array();

@@ -46,6 +46,16 @@ public final class StoredQueues {
                 .sum();
     }
 
+    /** Returns the size of the messages that a topic's purges hide. */
+    public long purgedBytes(TopicSettings topic) {
+        return IntStream.range(0, store.queueIdLimit(topic.number()))
+                .mapToLong(id ->
+                        store.queue(topic.queue(id)) instanceof PurgedQueue queue
+                                ? queue.stored().bytesFrom(0) - queue.bytesFrom(0)
+                                : 0)
+                .sum();
+    }
+
     /** Returns whether an id belongs to a current or removed queue of a topic. */
     public boolean contains(TopicSettings topic, int id) {
         if (id < topic.queues()) {

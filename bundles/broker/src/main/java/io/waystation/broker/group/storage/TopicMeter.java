@@ -193,7 +193,7 @@ public final class TopicMeter {
                         new Holding(
                                 Holding.DELETED + Holding.TOPIC,
                                 name,
-                                waiting + incarnations.stream().mapToLong(queues::bytes).sum(),
+                                waiting + incarnations.stream().mapToLong(this::storedBytes).sum(),
                                 waiting,
                                 waiting == 0 ? "" : PENDING,
                                 0,
@@ -211,7 +211,7 @@ public final class TopicMeter {
                         new Holding(
                                 UNDELETE_HOLD,
                                 topic.name(),
-                                Math.max(0, queues.bytes(topic) - ownBytes(topic)),
+                                Math.max(0, storedBytes(topic) - ownBytes(topic)),
                                 0,
                                 "",
                                 0,
@@ -266,6 +266,10 @@ public final class TopicMeter {
     private boolean isMeasured(TopicSettings topic) {
         return IntStream.of(queues.ids(topic))
                 .allMatch(id -> store.queue(topic.queue(id)).isMeasured());
+    }
+
+    private long storedBytes(TopicSettings topic) {
+        return queues.bytes(topic) + queues.purgedBytes(topic);
     }
 
     /** Returns the size of a topic's queues, without what is kept only for an undelete. */

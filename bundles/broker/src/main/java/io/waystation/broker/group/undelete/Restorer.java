@@ -55,8 +55,13 @@ final class Restorer {
 
     /** The messages are visible again in this phase, so only their readers have to return. */
     private void restorePurge(Deletion deletion, Deletion.OfPurge purge, Completion outcome) {
-        Map<String, Map<Long, Long>> readers = new TreeMap<>(purge.readers());
-        readers.keySet().retainAll(overlay.consumerGroups(purge.topic()));
+        Map<String, Map<Long, Long>> readers = new TreeMap<>();
+        // The offset of a group that began to read later says nothing about these messages.
+        parts.purges()
+                .readers(purge.topic())
+                .forEach(group ->
+                        readers.put(group, purge.readers().getOrDefault(group, purge.offsets())));
+        readers.values().removeIf(Map::isEmpty);
         Completion barrier =
                 new CompletionBarrier(
                         1 + readers.size(), then(() -> finish(deletion, outcome), outcome));

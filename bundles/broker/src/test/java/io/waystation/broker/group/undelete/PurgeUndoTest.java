@@ -11,6 +11,8 @@ import io.waystation.broker.group.format.TopicSettings;
 import io.waystation.broker.group.health.DiskUsage;
 import io.waystation.broker.group.pop.PopFixture;
 import io.waystation.broker.memory.MemoryGroupStore;
+import io.waystation.internal.status.Holding;
+import io.waystation.internal.status.StorageStatus;
 import io.waystation.internal.store.QueueIndex;
 
 import org.junit.jupiter.api.Test;
@@ -42,6 +44,59 @@ final class PurgeUndoTest extends PopFixture {
         assertEquals(List.of("a", "b", "c", "new"), visible());
         assertTrue(group.engine.view().finder().at(position, (_, _) -> true));
         assertEquals(1, offset());
+    }
+
+    @Test
+    void returnsAGroupThatBeganToReadAfterThePurge() {
+        sendToOneQueue("a", "b");
+        purge(false);
+        sendToOneQueue("new");
+        commit(3);
+
+        undo(purges().firstKey());
+
+        assertEquals(0, offset());
+    }
+
+    @Test
+    void leavesAGroupThatHadReadEverything() {
+        sendToOneQueue("a", "b");
+        commit(2);
+        purge(false);
+        sendToOneQueue("new");
+        commit(3);
+        restart(group.store.withLogOnly());
+
+        undo(purges().firstKey());
+
+        assertEquals(3, offset());
+    }
+
+    @Test
+    void yieldsBeforeTheSizeLimitDeletesOtherMessages() {
+        start(new GroupSetup.Retention(0, 100_000, 100));
+        group.send("other", 0, "x".repeat(95_000));
+        group.send("other", 0, "last");
+        group.advanceMs(20_000);
+
+        assertFinal();
+        assertEquals(2, group.bodies("other", 0).size());
+    }
+
+    @Test
+    void showsThePurgedBytesAsKeptForAnUndelete() {
+        sendToOneQueue("a", "b");
+        long bytes = index().bytesFrom(0);
+        purge(false);
+
+        StorageStatus status = group.result(reply -> group.engine.storage().status("T", 9, reply));
+
+        assertEquals(
+                List.of(Holding.DELETED + "hold " + bytes),
+                status.holdings().stream()
+                        .filter(each -> each.bytes() > 0)
+                        .map(each -> each.kind() + " " + each.bytes())
+                        .toList());
     }
 
     @Test
