@@ -81,7 +81,7 @@ public final class LogContent {
      * Returns whether every message of a store that no replica uses has been consumed by all known
      * readers of its topic, of which there must be one. Its checksums must have been verified.
      */
-    static boolean isConsumed(GroupStore store) {
+    public static boolean isConsumed(GroupStore store) {
         GroupState state = new GroupState(new PendingState(store));
         state.load(store.state());
         LogContent content = new LogContent(store, state.topics(), state.groups());
@@ -101,9 +101,9 @@ public final class LogContent {
                 || topic.name().endsWith("_" + Names.REPLY_SUFFIX)) {
             return false;
         }
-        Set<String> readers = state.readers().ofTopic(topic.name());
-        readers.addAll(state.consumerGroupsByTopic().getOrDefault(topic.number(), Set.of()));
         StoredQueues queues = new StoredQueues(state, store);
+        Set<String> readers =
+                queues.mayHaveUnknownReader(topic) ? Set.of() : queues.knownReaders(topic);
         for (int id : queues.ids(topic)) {
             QueueIndex queue = store.queue(topic.queue(id));
             long firstUnread =

@@ -43,6 +43,12 @@ final class DeletedGroupAlarmTest {
             MessageQueue consumed = createGroup("consumed");
             send(Message.of("consumed", "m"));
             client.puller("billing").commit(consumed, 1);
+            client.puller("billing").commit(new MessageQueue("consumed", "g1", 0), 1);
+            cluster.await(
+                    "the readers of the other broker group",
+                    () ->
+                            cluster.admin().get("/topics/consumed/purge").path("unread").asInt()
+                                    == 0);
             delete("consumed", false);
 
             MessageQueue lagging = createGroup("lagging");

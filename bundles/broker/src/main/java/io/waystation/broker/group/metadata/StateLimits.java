@@ -20,7 +20,7 @@ import java.util.concurrent.TimeUnit;
 public final class StateLimits {
     static final int TOPICS_MAX = 100_000;
     static final int GROUPS_MAX = 50_000;
-    static final int OFFSETS_MAX = 1_000_000;
+    static final int OFFSETS_MAX = GroupState.OFFSETS_MAX;
 
     /** The limit on the stored readers of other broker groups. */
     public static final int READERS_MAX = 1_000_000;
@@ -62,11 +62,6 @@ public final class StateLimits {
     /** Returns whether a new reader of another broker group cannot be stored. */
     public static boolean isAtReaderLimit(GroupState state) {
         return state.readers().count() >= READERS_MAX;
-    }
-
-    /** Returns whether a consumer group can be refused its first offset, and so stay unknown. */
-    public static boolean isAtOffsetLimit(GroupState state) {
-        return state.offsetCount() >= OFFSETS_MAX;
     }
 
     @Nullable Refusal checkNewTopic(String name) {

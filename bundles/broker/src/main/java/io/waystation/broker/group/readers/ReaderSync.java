@@ -10,7 +10,6 @@ import io.waystation.broker.group.format.Names;
 import io.waystation.broker.group.format.Subscription;
 import io.waystation.broker.group.format.TopicSettings;
 import io.waystation.broker.group.metadata.OffsetWriter;
-import io.waystation.broker.group.metadata.StateLimits;
 import io.waystation.broker.group.state.GroupState;
 import io.waystation.broker.group.state.GroupView;
 import io.waystation.spi.GroupName;
@@ -188,7 +187,7 @@ public final class ReaderSync implements GroupFeature {
                         current.announced.revision(),
                         parts.view.settingsVersion(),
                         nowNs / AnnouncedReaders.REPEAT_NS);
-        if (StateLimits.isAtOffsetLimit(parts.state)) {
+        if (parts.state.isAtOffsetLimit()) {
             // Retention keeps everything meanwhile, and runs after this feature once there is room.
             adopted = null;
         } else if (!now.equals(adopted) && !job.isRunning()) {
@@ -229,7 +228,7 @@ public final class ReaderSync implements GroupFeature {
             BackgroundJob job, Iterator<TopicReader> readers, int addedBefore, Progress progress) {
         int added = adopt(readers, addedBefore);
         // At the offset limit, readers were refused.
-        if (added < READERS_PER_TICK_MAX && !StateLimits.isAtOffsetLimit(parts.state)) {
+        if (added < READERS_PER_TICK_MAX && !parts.state.isAtOffsetLimit()) {
             if (readers.hasNext()) {
                 job.start(() -> readers, rest -> adoptInSteps(job, rest, added, progress));
             } else {

@@ -3,7 +3,6 @@ package io.waystation.broker.group.retention;
 import io.waystation.broker.group.format.Names;
 import io.waystation.broker.group.format.Subscription;
 import io.waystation.broker.group.format.TopicSettings;
-import io.waystation.broker.group.metadata.StateLimits;
 import io.waystation.broker.group.state.GroupState;
 import io.waystation.broker.group.state.StoredQueues;
 import io.waystation.internal.store.GroupStore;
@@ -107,8 +106,8 @@ final class UnreadScanner {
             // The trace topic needs no consumer group, because its records are only queried by key.
             boolean needsNoGroup =
                     topic.name().equals(Names.TRACE_TOPIC) || isTrackedByHold.test(topic.name());
-            Set<String> groups = knownReaders(topic);
-            if ((groups.isEmpty() && !needsNoGroup) || mayHaveUnknownReader(topic)) {
+            Set<String> groups = queues.knownReaders(topic);
+            if ((groups.isEmpty() && !needsNoGroup) || queues.mayHaveUnknownReader(topic)) {
                 groups.add(NO_GROUP);
             }
             offsets += (long) groups.size() * topic.queues();
@@ -172,22 +171,12 @@ final class UnreadScanner {
                     && !Names.isRetry(name)
                     && !Names.isDeadLetter(name)
                     && !name.equals(Names.DISCARDED_HALF_TOPIC)
-                    && knownReaders(topic).isEmpty()
-                    && !mayHaveUnknownReader(topic)) {
+                    && queues.knownReaders(topic).isEmpty()
+                    && !queues.mayHaveUnknownReader(topic)) {
                 names.add(name);
             }
         }
         return names;
-    }
-
-    private Set<String> knownReaders(TopicSettings topic) {
-        Set<String> groups = state.readers().ofTopic(topic.name());
-        groups.addAll(state.consumerGroupsByTopic().getOrDefault(topic.number(), Set.of()));
-        return groups;
-    }
-
-    private boolean mayHaveUnknownReader(TopicSettings topic) {
-        return StateLimits.isAtOffsetLimit(state) || !state.readers().awaitedBy(topic).isEmpty();
     }
 
     Readers readers() {
@@ -263,7 +252,7 @@ final class UnreadScanner {
         hidden.put(topic, IntStream.range(next.readableQueues(), topic.readableQueues()).toArray());
         if (next.readableQueues() == 0 && topic.readableQueues() > 0) {
             // POP retries are read through their topic.
-            knownReaders(topic).stream()
+            queues.knownReaders(topic).stream()
                     .flatMap(group ->
                             Stream.of(
                                     Names.popRetryTopic(group, topic.name()),

@@ -38,6 +38,9 @@ import java.util.stream.Stream;
  * group's executor; topics, consumer groups and offsets may be read on any thread.
  */
 public final class GroupState {
+    /** The limit on the consumer offsets of a broker group. */
+    public static final int OFFSETS_MAX = 1_000_000;
+
     private static final int KIND_MAX = 62;
 
     /**
@@ -189,6 +192,11 @@ public final class GroupState {
 
     public Map<QueueKey, String> locks() {
         return Collections.unmodifiableMap(locks);
+    }
+
+    /** Returns whether a consumer group can be refused its first offset, and so stay unknown. */
+    public boolean isAtOffsetLimit() {
+        return offsetCount >= OFFSETS_MAX;
     }
 
     public int offsetCount() {

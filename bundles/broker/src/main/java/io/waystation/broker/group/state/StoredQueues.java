@@ -89,6 +89,18 @@ public final class StoredQueues {
         return !offsets.isEmpty() && topic.anyQueue(offsets::containsKey);
     }
 
+    /** Returns a new set of the consumer groups that read a topic in any broker group. */
+    public Set<String> knownReaders(TopicSettings topic) {
+        Set<String> groups = state.readers().ofTopic(topic.name());
+        groups.addAll(state.consumerGroupsByTopic().getOrDefault(topic.number(), Set.of()));
+        return groups;
+    }
+
+    /** Returns whether {@link #knownReaders} may be incomplete, so that no message is consumed. */
+    public boolean mayHaveUnknownReader(TopicSettings topic) {
+        return state.isAtOffsetLimit() || !state.readers().awaitedBy(topic).isEmpty();
+    }
+
     /** Returns whether a topic has a reader besides this one. It looks at every consumer group. */
     public boolean hasOtherReader(String group, TopicSettings topic) {
         return state.groupsWithOffsets().stream()

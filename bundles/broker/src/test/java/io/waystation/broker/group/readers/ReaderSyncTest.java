@@ -12,6 +12,7 @@ import io.waystation.broker.group.format.TopicSettings;
 import io.waystation.broker.group.metadata.RemovalLog;
 import io.waystation.broker.group.metadata.StateLimits;
 import io.waystation.broker.memory.MemoryGroupStore;
+import io.waystation.broker.replica.LogContent;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.alarm.ReplicaAlarm;
 
@@ -220,6 +221,19 @@ final class ReaderSyncTest {
 
         TopicSettings topic = second.engine.view().topic("T");
         assertEquals(0, second.engine.starts().ask("unknown", topic, 0, _ -> false));
+    }
+
+    @Test
+    void aStoreWithAWaitingTopicDoesNotCountAsConsumed() {
+        running.remove(first);
+        sendAndConsume(second, "T", 10);
+        advanceMs(20_000);
+        assertFalse(LogContent.isConsumed(second.store));
+
+        first = restart(first);
+        advanceMs(20_000);
+        assertEquals(10, second.bodies("T", 0).size());
+        assertTrue(LogContent.isConsumed(second.store));
     }
 
     @Test
