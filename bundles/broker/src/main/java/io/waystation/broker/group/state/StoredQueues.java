@@ -46,6 +46,16 @@ public final class StoredQueues {
                 .sum();
     }
 
+    /** Returns the size of the messages that a topic's purges hide. */
+    public long purgedBytes(TopicSettings topic) {
+        return IntStream.range(0, store.queueIdLimit(topic.number()))
+                .mapToLong(id ->
+                        store.queue(topic.queue(id)) instanceof PurgedQueue queue
+                                ? queue.stored().bytesFrom(0) - queue.bytesFrom(0)
+                                : 0)
+                .sum();
+    }
+
     /** Returns whether an id belongs to a current or removed queue of a topic. */
     public boolean contains(TopicSettings topic, int id) {
         if (id < topic.queues()) {
@@ -77,6 +87,18 @@ public final class StoredQueues {
     public boolean isReader(String group, TopicSettings topic) {
         Map<Long, Long> offsets = state.offsets(group);
         return !offsets.isEmpty() && topic.anyQueue(offsets::containsKey);
+    }
+
+    /** Returns a new set of the consumer groups that read a topic in any broker group. */
+    public Set<String> knownReaders(TopicSettings topic) {
+        Set<String> groups = state.readers().ofTopic(topic.name());
+        groups.addAll(state.consumerGroupsByTopic().getOrDefault(topic.number(), Set.of()));
+        return groups;
+    }
+
+    /** Returns whether {@link #knownReaders} may be incomplete, so that no message is consumed. */
+    public boolean mayHaveUnknownReader(TopicSettings topic) {
+        return state.isAtOffsetLimit() || !state.readers().awaitedBy(topic).isEmpty();
     }
 
     /** Returns whether a topic has a reader besides this one. It looks at every consumer group. */
