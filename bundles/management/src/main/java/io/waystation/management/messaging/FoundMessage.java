@@ -91,7 +91,7 @@ public record FoundMessage(
                 body.isText(),
                 message.properties(),
                 false,
-                Names.isDlqTopic(message.topic()) ? DeadLetter.of(message) : null);
+                Names.isDlqTopic(message.queue().topic()) ? DeadLetter.of(message) : null);
     }
 
     /**
