@@ -120,7 +120,9 @@ record PolicyDialogs(ConsoleView view) {
                             change.before(),
                             change.after()));
         }
-        sentences.add(describe(effect));
+        String deleted = describe(effect);
+        sentences.add(
+                effect.messages() == 0 ? deleted : view.getTranslation("undelete.never", deleted));
         if (!effect.refused().isEmpty()) {
             sentences.add(view.getTranslation("retention.refused", names(effect.refused())));
         }

@@ -208,6 +208,7 @@ public final class TopicView extends DetailView<TopicView.Data> {
                                 : undoable));
         new Form(this, getTranslation("retention.purge", name()))
                 .destructive()
+                .wide()
                 .with(text, permanent)
                 .open(
                         "button.purge-topic",
