@@ -206,7 +206,7 @@ final class SafeActionsConsoleTest {
         assertEquals(1, count("#node vaadin-select-list-box > vaadin-select-item"));
 
         browser.go("/");
-        browser.seeText("#resilience", "n3");
+        browser.seeText("#resilience", "Does not survive the loss of a node");
         assertEquals(0, count("#repair-cluster:not([hidden])"));
     }
 }
