@@ -104,6 +104,9 @@ final class EveryPageConsoleTest {
     @ValueSource(strings = {"viewer", "operator", ConsoleNode.ADMINISTRATOR})
     void noRoleMeetsAnInternalErrorOrAFalseOutage(String user) {
         signIn(user);
+        // A sign-in ends on the first page of the menu, whose link would then change nothing.
+        browser.go("/account");
+        browser.see("#sign-out");
         List<String> faults = new ArrayList<>();
         for (String page : Stream.concat(menu.stream(), unlistedPages().stream()).toList()) {
             FAULT.matcher(open(page))
