@@ -67,7 +67,6 @@ final class GroupCore {
             GroupListeners listeners,
             Features features) {
         this.setup = setup;
-
         this.environment = environment;
         this.executor = executor;
         this.listeners = listeners;
