@@ -73,9 +73,9 @@ final class WithoutRightsTest {
      * They concern only the user's own connections, temporary destinations, consumers and branches.
      */
     private static final String OWN_JMS_STATE =
-            "CONNECT DISCONNECT HEARTBEAT SET_CLIENT_ID WATCH_TEMPORARIES DELETE_DESTINATION FLOW"
-                + " RECALL CLOSE_CONSUMER ACKNOWLEDGE SETTLE ROLLBACK XA_START XA_END XA_PREPARE"
-                + " XA_COMMIT XA_ROLLBACK XA_FORGET XA_RECOVER";
+            "CONNECT DISCONNECT HEARTBEAT OPEN_ACKNOWLEDGEMENTS SET_CLIENT_ID WATCH_TEMPORARIES"
+                    + " DELETE_DESTINATION FLOW RECALL CLOSE_CONSUMER ACKNOWLEDGE SETTLE ROLLBACK"
+                    + " XA_START XA_END XA_PREPARE XA_COMMIT XA_ROLLBACK XA_FORGET XA_RECOVER";
 
     /** They come before the sign-in, or concern only the caller's own session. */
     private static final String ROUTES_WITHOUT_ACTION =

@@ -6,7 +6,6 @@ import static io.waystation.simulation.jms.Requests.ids;
 import static io.waystation.simulation.jms.Requests.message;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.waystation.controller.KeyValues;
@@ -258,7 +257,7 @@ final class JmsFiguresTest {
         client.send(message(ORDERS, "without a timestamp"));
         poll();
         assertEquals(1, metrics().get("depth_messages{destination=\"ORDERS\",type=\"queue\"}"));
-        assertFalse(
+        assertTrue(
                 metrics()
                         .containsKey(
                                 "oldest_message_age_seconds{destination=\"ORDERS\",type=\"queue\"}"));
