@@ -18,9 +18,11 @@ import io.waystation.wire.jms.JmsFields;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
+import java.lang.reflect.Field;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -54,6 +56,16 @@ class DefaultWaitingTest extends JmsFixture {
     void connectThroughRelay() throws Exception {
         broker = closeLater(new RelayedBroker());
         connectWith("");
+    }
+
+    /** A session that another test has left open in this JVM would make all sends wait. */
+    @BeforeEach
+    void forgetOtherTestsSessions() throws ReflectiveOperationException {
+        Field sessions =
+                Class.forName("io.waystation.jms.session.ReceivingThreads")
+                        .getDeclaredField("WITH_PERSISTENT");
+        sessions.setAccessible(true);
+        ((Set<?>) sessions.get(null)).clear();
     }
 
     private void connectWith(String options) throws JMSException {
