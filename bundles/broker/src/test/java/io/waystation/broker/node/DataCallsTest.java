@@ -113,7 +113,7 @@ public final class DataCallsTest {
                         "CONTROL_RETENTION  action=resume",
                         "CONTROL_RETENTION  action=confirm",
                         "CONTROL_RETENTION T action=setPolicy policy=age=30d",
-                        "CONTROL_RETENTION T action=purge position=0",
+                        "CONTROL_RETENTION T action=purge position=0 permanent",
                         "CONTROL_RETENTION T action=discardScheduled position=9",
                         "CONTROL_RETENTION P action=transactions decision=DISCARD",
                         "REDELIVER_DEAD_LETTERS G queueId=0 offset=0 endOffset=1",
