@@ -2,7 +2,6 @@ package io.waystation.management.recovery.backup.repository;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.waystation.management.cluster.Polling;
@@ -16,7 +15,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
@@ -25,9 +23,11 @@ import java.util.stream.Collectors;
 /** The reader has started an hour ago, so its first hold has expired. */
 final class BackupHoldsTest {
     private static final long WAIT_NS = Duration.ofSeconds(30).toNanos();
+    private static final Duration LIFETIME = Duration.ofMinutes(30);
 
     private final AtomicReference<Instant> now =
-            new AtomicReference<>(Instant.now().minus(Duration.ofHours(1)));
+            new AtomicReference<>(
+                    Instant.ofEpochMilli(System.currentTimeMillis()).minus(Duration.ofHours(1)));
 
     private Path set;
 
@@ -49,13 +49,10 @@ final class BackupHoldsTest {
     void eachRenewalWritesAHoldAndDeletesTheExpiredOne() {
         try (BackupHolds _ = hold(Duration.ofMillis(10))) {
             for (int renewal = 0; renewal < 2; renewal++) {
-                Set<String> before = holds();
-                now.set(now.get().plus(Duration.ofMinutes(30)));
-                Set<String> after =
-                        Polling.until(
-                                this::holds, all -> Collections.disjoint(all, before), WAIT_NS);
-                assertEquals(1, after.size());
-                assertNotEquals(before, after);
+                Instant renewed = now.updateAndGet(time -> time.plus(LIFETIME));
+                List<Instant> expected = List.of(renewed.plus(LIFETIME));
+                // The clock leaps over a whole lifetime, so for a moment no hold may be valid.
+                assertEquals(expected, Polling.until(this::expiries, expected::equals, WAIT_NS));
             }
             assertTrue(BackupHolds.isHeld(set));
         }
@@ -64,6 +61,13 @@ final class BackupHoldsTest {
 
     private BackupHolds hold(Duration renewalInterval) {
         return new BackupHolds(List.of(set), now::get, renewalInterval);
+    }
+
+    private List<Instant> expiries() {
+        return holds().stream()
+                .map(key -> key.replaceFirst(".*\\.reader\\.([0-9]+)\\..*", "$1"))
+                .map(expiryMs -> Instant.ofEpochMilli(Long.parseLong(expiryMs)))
+                .toList();
     }
 
     /** Omits the temporary file of a hold that is being written. */
