@@ -2,6 +2,7 @@ package io.waystation.simulation;
 
 import static org.junit.jupiter.api.Assertions.fail;
 
+import io.waystation.internal.store.ForwardingStore;
 import io.waystation.internal.store.GroupStore;
 import io.waystation.internal.store.MessageFinder;
 import io.waystation.internal.store.QueueIndex;
@@ -86,7 +87,7 @@ class PlantedFaultTest {
         assertDetects(
                 Rule.READ_IS_COMMITTED,
                 store(real ->
-                        new ProxyStore(real) {
+                        new ForwardingStore(real) {
                             @Override
                             public QueueIndex queue(long queue) {
                                 return new LeakyQueue(real, queue);
@@ -232,7 +233,7 @@ class PlantedFaultTest {
         assertDetects(
                 Rule.STATE_IS_REPLAY,
                 store(real ->
-                        new ProxyStore(real) {
+                        new ForwardingStore(real) {
                             @Override
                             public void apply(
                                     long index, @Nullable BatchRecord record, StateChanges all) {
@@ -297,7 +298,7 @@ class PlantedFaultTest {
     }
 
     private static GroupStore withoutDeletionsOf(GroupStore real, byte keyPrefix) {
-        return new ProxyStore(real) {
+        return new ForwardingStore(real) {
             @Override
             public void apply(long index, @Nullable BatchRecord record, StateChanges all) {
                 StateChanges some = new StateChanges();
@@ -318,7 +319,7 @@ class PlantedFaultTest {
         assertDetects(
                 Rule.WAITS_UNSEEN,
                 store(real ->
-                        new ProxyStore(real) {
+                        new ForwardingStore(real) {
                             @Override
                             public MessageFinder finder() {
                                 return new LeakyFinder(real.finder());
@@ -327,7 +328,7 @@ class PlantedFaultTest {
     }
 
     private static GroupStore withState(GroupStore real, StateTable table) {
-        return new ProxyStore(real) {
+        return new ForwardingStore(real) {
             @Override
             public StateTable state() {
                 return table;

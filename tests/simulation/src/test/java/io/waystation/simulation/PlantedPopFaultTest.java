@@ -4,6 +4,7 @@ import io.waystation.broker.group.command.Refusal;
 import io.waystation.broker.group.command.Reply;
 import io.waystation.broker.group.format.PopReceipt;
 import io.waystation.broker.group.pop.PopExpired;
+import io.waystation.internal.store.ForwardingStore;
 import io.waystation.internal.store.GroupStore;
 import io.waystation.internal.store.StateTable;
 import io.waystation.simulation.Violation.Rule;
@@ -59,14 +60,14 @@ class PlantedPopFaultTest {
      * A deliberately faulty store that hides the persisted POP state from prefix scans, so that a
      * restart loses that state.
      */
-    private static final class PopStateHidingStore extends ProxyStore {
+    private static final class PopStateHidingStore extends ForwardingStore {
         PopStateHidingStore(GroupStore real) {
             super(real);
         }
 
         @Override
         public StateTable state() {
-            StateTable all = real.state();
+            StateTable all = super.state();
             return new StateTable() {
                 @Override
                 public byte @Nullable [] get(byte[] key) {

@@ -48,8 +48,8 @@ public record StagedRestore(Path data) {
                 Path file = directory.resolve("cluster.properties");
                 if (!id.isEmpty()
                         && Files.exists(file)
-                        && Files.readAllLines(file, StandardCharsets.ISO_8859_1)
-                                .contains(ASSIGNED_ID + id)) {
+                        && Files.readAllLines(file, StandardCharsets.ISO_8859_1).stream()
+                                .anyMatch(line -> line.replace(" ", "").equals(ASSIGNED_ID + id))) {
                     return true;
                 }
             }

@@ -3,6 +3,8 @@ package io.waystation.launcher.node;
 import io.waystation.internal.file.DurableFiles;
 import io.waystation.internal.store.RestoredGroup;
 import io.waystation.internal.store.StagedRestore;
+import io.waystation.launcher.config.SettingsEditor;
+import io.waystation.launcher.config.SettingsFile;
 import io.waystation.launcher.home.Home;
 import io.waystation.launcher.home.StartException;
 import io.waystation.store.lmdb.env.Directories;
@@ -16,6 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
@@ -37,6 +40,9 @@ record RestoreSwitch(Home home) {
     /** The files that belong to the cluster that a restore replaces. */
     private static final List<String> OF_CLUSTER =
             List.of("controller", NodeReset.CLUSTER_STATE, "rejoining", "standalone-groups");
+
+    /** The keys under which a node's cluster state has the cluster's id. */
+    private static final Set<String> ID_KEYS = Set.of("clusterId", "confirmedId");
 
     /** The marker of an offline restore that an earlier release did not complete. */
     private static final String INCOMPLETE = "restore.incomplete";
@@ -128,13 +134,16 @@ record RestoreSwitch(Home home) {
         Path current = home.data().resolve(NodeReset.CLUSTER_STATE);
         if (Files.exists(current)
                 && Files.notExists(staged.content().resolve(StagedRestore.NEW_NODE))) {
-            String renewed =
-                    Files.readString(current, StandardCharsets.ISO_8859_1)
-                            .replaceAll(
-                                    "(?m)^(clusterId|confirmedId)=.*", "$1=" + UUID.randomUUID());
+            String id = UUID.randomUUID().toString();
+            Map<String, String> changes = SettingsFile.values(current);
+            changes.keySet().retainAll(ID_KEYS);
+            changes.replaceAll((_, _) -> id);
+            List<String> renewed =
+                    SettingsEditor.withChanges(
+                            Files.readAllLines(current, StandardCharsets.ISO_8859_1), changes);
             DurableFiles.replace(
                     staged.content().resolve(NodeReset.CLUSTER_STATE),
-                    renewed.getBytes(StandardCharsets.ISO_8859_1));
+                    (String.join("\n", renewed) + "\n").getBytes(StandardCharsets.ISO_8859_1));
         }
     }
 

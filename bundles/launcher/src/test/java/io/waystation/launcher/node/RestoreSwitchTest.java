@@ -2,8 +2,10 @@ package io.waystation.launcher.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertLinesMatch;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.waystation.internal.store.StagedRestore;
+import io.waystation.launcher.config.SettingsFile;
 import io.waystation.launcher.home.Home;
 
 import org.junit.jupiter.api.Test;
@@ -105,8 +107,12 @@ final class RestoreSwitchTest {
             }
             new RestoreSwitch(home).runIfDecided();
             assertLinesMatch(
-                    List.of("featureLevel=6", "clusterId=[\\w-]{36}", "confirmedId=[\\w-]{36}"),
+                    List.of("featureLevel=6", "clusterId = [\\w-]{36}", "confirmedId = [\\w-]{36}"),
                     Files.readAllLines(home.data().resolve("cluster.properties")));
+            String id =
+                    SettingsFile.values(home.data().resolve("cluster.properties"))
+                            .getOrDefault("confirmedId", "");
+            assertTrue(staged.isOwnCluster(id) && staged.isOwnCluster("former"));
             assertEquals(former, files(home).get("replaced-abc/cluster.properties"));
             if (completed == steps.size()) {
                 return;
