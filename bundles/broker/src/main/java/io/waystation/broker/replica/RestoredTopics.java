@@ -3,7 +3,6 @@ package io.waystation.broker.replica;
 import io.waystation.broker.group.format.EntryCodec;
 import io.waystation.broker.group.format.StateKeys;
 import io.waystation.broker.group.format.TopicSettings;
-import io.waystation.broker.group.state.DeletionState;
 import io.waystation.broker.group.state.LogReplay;
 import io.waystation.broker.group.state.PurgedStore;
 import io.waystation.internal.store.BackupRecords;
@@ -42,9 +41,7 @@ public final class RestoredTopics implements BackupTopics {
             byte[] row = store.state().get(StateKeys.named(StateKeys.TOPIC, topic));
             if (row != null) {
                 TopicSettings settings = EntryCodec.topic(ByteBuffer.wrap(row));
-                DeletionState deletions = new DeletionState();
-                deletions.load(store.state());
-                GroupStore visible = new PurgedStore(store, deletions);
+                GroupStore visible = PurgedStore.load(store);
                 // Queues that were removed from the settings can still hold messages.
                 int count = Math.max(settings.queues(), store.queueIdLimit(settings.number()));
                 reader.accept(

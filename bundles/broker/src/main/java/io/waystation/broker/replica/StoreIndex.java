@@ -1,9 +1,11 @@
 package io.waystation.broker.replica;
 
 import io.waystation.broker.group.format.RecordMessages;
+import io.waystation.broker.group.state.PurgedStore;
 import io.waystation.broker.jms.session.TailMessages;
 import io.waystation.internal.replication.KeptMessage;
 import io.waystation.internal.store.GroupStore;
+import io.waystation.internal.store.StoreDamagedException;
 import io.waystation.internal.store.StoreScrub;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.log.BatchRecord;
@@ -63,13 +65,14 @@ final class StoreIndex {
     StoreIndex(GroupStore store, BooleanSupplier isCancelled) {
         isolateDamage(store, isCancelled);
         bounds = store.log().bounds();
+        GroupStore visible = withoutPurged(store);
         for (long index = bounds.firstIndex(); index <= bounds.lastIndex(); index++) {
             check(isCancelled);
             LogFrame frame = frame(store.log(), index);
             if (frame == null) {
                 damagedFrames++;
             } else if (frame.kind() == FrameKind.RECORD) {
-                add(frame);
+                add(visible, frame);
             }
         }
         checkpoints.put(messages, bounds.lastIndex() + 1);
@@ -79,11 +82,20 @@ final class StoreIndex {
                         0,
                         record -> {
                             check(isCancelled);
+                            reader.noteDeleted(visible, record);
                             addReclaimed(store, record);
                             return true;
                         });
         reader.readMoved(store, this::count);
         jmsPayloads += TailMessages.countBeforeLog(store);
+    }
+
+    private static GroupStore withoutPurged(GroupStore store) {
+        try {
+            return PurgedStore.load(store);
+        } catch (StoreDamagedException unknown) {
+            return store;
+        }
     }
 
     private void addReclaimed(GroupStore store, BatchRecord record) {
@@ -119,9 +131,10 @@ final class StoreIndex {
         }
     }
 
-    private void add(LogFrame frame) {
+    private void add(GroupStore visible, LogFrame frame) {
         checkpoint(checkpoints, messages, frame.index());
         BatchRecord record = BatchRecord.of(frame.payload());
+        reader.noteDeleted(visible, record);
         reader.survey(record);
         reader.read(frame.term(), record).forEach(this::count);
         for (BatchRecord.Entries entries = record.entries(); entries.next(); ) {

@@ -9,8 +9,8 @@ import java.nio.ByteBuffer;
  *
  * @param term the term in which the message was written
  * @param message the message in RocketMQ's stored format
- * @param dueMs the earliest time at which the message can be republished, in epoch ms, or {@link
- *     #NEVER}. A half message is republished as a half message
+ * @param dueMs the earliest time at which the message can be republished, in epoch ms, {@link
+ *     #NEVER} or {@link #DELETED}. A half message is republished as a half message
  */
 public record KeptMessage(Kind kind, Term term, ByteBuffer message, long dueMs) {
     /**
@@ -18,6 +18,9 @@ public record KeptMessage(Kind kind, Term term, ByteBuffer message, long dueMs) 
      * duplicates another entry, or exists on the new master.
      */
     public static final long NEVER = Long.MAX_VALUE;
+
+    /** The due time of a message that a purge or retention had deleted from its store. */
+    public static final long DELETED = NEVER - 1;
 
     /**
      * Creates a quarantined message with the default due time: 0 for an ordinary message, and

@@ -11,8 +11,10 @@ import io.waystation.spi.log.MessageEntry;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 
@@ -27,6 +29,11 @@ public final class RecordMessages {
     private final Set<Long> recalled = new HashSet<>();
     private final Set<Long> openHalves = new HashSet<>();
     private final Set<Long> endedBeforeStart = new HashSet<>();
+    private final Set<Long> deletedTimers = new HashSet<>();
+
+    /** The offsets before which a whole store has deleted messages, by queue identifier. */
+    private final Map<Long, Long> firstOffsets = new HashMap<>();
+
     private final boolean isEntireLog;
     private long start = Long.MAX_VALUE;
 
@@ -51,16 +58,37 @@ public final class RecordMessages {
     }
 
     /**
+     * Notes which of a record's messages a whole store no longer shows. Call it before the record
+     * is {@linkplain #survey surveyed} or {@linkplain #readReclaimed read as reclaimed}.
+     */
+    public void noteDeleted(GroupStore visible, BatchRecord record) {
+        for (BatchRecord.Entries entries = record.entries(); entries.next(); ) {
+            if (entries.kind() == EntryKind.MESSAGE) {
+                firstOffsets.computeIfAbsent(
+                        MessageEntry.queue(entries), queue -> firstOffset(visible, queue));
+            }
+        }
+    }
+
+    private boolean isDeleted(BatchRecord.Entries message) {
+        return MessageEntry.offset(message)
+                < firstOffsets.getOrDefault(MessageEntry.queue(message), 0L);
+    }
+
+    /**
      * Notes which scheduled messages a record recalls, and which transactions it begins or ends.
      * Call it for every record of the tail before the first call to {@link #read}.
      */
     public void survey(BatchRecord record) {
         start = Math.min(start, record.position());
         boolean isAfterMessage = false;
+        boolean isAfterDeleted = false;
         for (BatchRecord.Entries entries = record.entries(); entries.next(); ) {
             if (entries.kind() == EntryKind.TIMER_END
                     && !isDelivery(record, entries, isAfterMessage)) {
                 recalled.add(endedPosition(entries));
+            } else if (entries.kind() == EntryKind.TIMER_END && isAfterDeleted) {
+                deletedTimers.add(endedPosition(entries));
             } else if (entries.kind() == EntryKind.HALF) {
                 openHalves.add(entries.position());
             } else if (entries.kind() == EntryKind.HALF_END) {
@@ -73,6 +101,7 @@ public final class RecordMessages {
                 endedBeforeStart.add(endedPosition(entries));
             }
             isAfterMessage = entries.kind() == EntryKind.MESSAGE;
+            isAfterDeleted = isAfterMessage && isDeleted(entries);
         }
     }
 
@@ -103,7 +132,11 @@ public final class RecordMessages {
             switch (entries.kind()) {
                 case EntryKind.MESSAGE -> {
                     ByteBuffer message = MessageEntry.message(entries.entry());
-                    messages.add(new KeptMessage(kind(message), term, message));
+                    messages.add(
+                            isDeleted(entries)
+                                    ? new KeptMessage(
+                                            kind(message), term, message, KeptMessage.DELETED)
+                                    : new KeptMessage(kind(message), term, message));
                 }
                 case EntryKind.TIMER -> messages.add(scheduled(term, entries));
                 case EntryKind.HALF ->
@@ -123,11 +156,9 @@ public final class RecordMessages {
                         // being read or is on the new master.
                         boolean isOnlyCopy = isEntireLog && endedPosition(entries) < start;
                         messages.add(
-                                new KeptMessage(
-                                        Kind.DELIVERED,
-                                        term,
-                                        last.message(),
-                                        isOnlyCopy ? 0 : KeptMessage.NEVER));
+                                isOnlyCopy
+                                        ? delivered(last)
+                                        : new KeptMessage(Kind.DELIVERED, term, last.message()));
                     }
                 }
                 case EntryKind.HALF_END -> {
@@ -137,8 +168,7 @@ public final class RecordMessages {
                     if (isAfterMessage
                             && messages.getLast().kind() == Kind.DELIVERED
                             && (isEntireLog || endedPosition(entries) >= start)) {
-                        KeptMessage committed = messages.removeLast();
-                        messages.add(new KeptMessage(Kind.DELIVERED, term, committed.message(), 0));
+                        messages.add(delivered(messages.removeLast()));
                     }
                 }
                 default -> {}
@@ -146,6 +176,12 @@ public final class RecordMessages {
             isAfterMessage = entries.kind() == EntryKind.MESSAGE;
         }
         return messages;
+    }
+
+    /** Marks a delivered scheduled or half message as the copy to republish. */
+    private static KeptMessage delivered(KeptMessage copy) {
+        long dueMs = copy.dueMs() == KeptMessage.DELETED ? KeptMessage.DELETED : 0;
+        return new KeptMessage(Kind.DELIVERED, copy.term(), copy.message(), dueMs);
     }
 
     /**
@@ -176,9 +212,12 @@ public final class RecordMessages {
     public List<KeptMessage> readReclaimed(GroupStore store, BatchRecord record) {
         List<KeptMessage> messages = new ArrayList<>();
         for (BatchRecord.Entries entries = record.entries(); entries.next(); ) {
-            if (entries.kind() == EntryKind.MESSAGE && !isDeleted(store, entries)) {
+            if (entries.kind() == EntryKind.MESSAGE
+                    && MessageEntry.offset(entries)
+                            >= firstOffset(store, MessageEntry.queue(entries))) {
                 ByteBuffer message = MessageEntry.message(entries.entry());
-                messages.add(new KeptMessage(kind(message), Term.NONE, message, 0));
+                long dueMs = isDeleted(entries) ? KeptMessage.DELETED : 0;
+                messages.add(new KeptMessage(kind(message), Term.NONE, message, dueMs));
             } else if ((entries.kind() == EntryKind.TIMER || entries.kind() == EntryKind.HALF)
                     && isWaitingInLog(store, entries.position())) {
                 messages.add(waiting(entries.body()));
@@ -187,12 +226,11 @@ public final class RecordMessages {
         return messages;
     }
 
-    private static boolean isDeleted(GroupStore store, BatchRecord.Entries message) {
+    private static long firstOffset(GroupStore store, long queue) {
         try {
-            return MessageEntry.offset(message)
-                    < store.queue(MessageEntry.queue(message)).minOffset();
+            return store.queue(queue).minOffset();
         } catch (StoreDamagedException unknown) {
-            return false;
+            return 0;
         }
     }
 
@@ -227,10 +265,12 @@ public final class RecordMessages {
 
     private KeptMessage scheduled(Term term, BatchRecord.Entries timer) {
         PendingMessage pending = new PendingMessage(timer.body());
+        long dueMs =
+                deletedTimers.contains(timer.position()) ? KeptMessage.DELETED : pending.dueMs();
         return new KeptMessage(
                 Kind.DELAYED,
                 term,
                 pending.message(),
-                recalled.contains(timer.position()) ? KeptMessage.NEVER : pending.dueMs());
+                recalled.contains(timer.position()) ? KeptMessage.NEVER : dueMs);
     }
 }

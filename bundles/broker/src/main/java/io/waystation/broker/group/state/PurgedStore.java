@@ -17,6 +17,13 @@ public final class PurgedStore extends ForwardingStore {
         this.deletions = deletions;
     }
 
+    /** Hides the purged messages of a store that no replica uses. Reads from disk. */
+    public static GroupStore load(GroupStore stored) {
+        DeletionState deletions = new DeletionState();
+        deletions.load(stored.state());
+        return new PurgedStore(stored, deletions);
+    }
+
     @Override
     public QueueIndex queue(long queue) {
         long end = deletions.purgedBefore(queue);

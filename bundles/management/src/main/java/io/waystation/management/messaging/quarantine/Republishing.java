@@ -116,6 +116,9 @@ final class Republishing extends QuarantineScan {
         if (!isReturned && (Names.isSystemTopic(topic) || topic.equals(Names.TRACE_TOPIC))) {
             return Result.OF_THE_SYSTEM;
         }
+        if (message.dueMs() == KeptMessage.DELETED) {
+            return Result.DELETED;
+        }
         if (message.dueMs() == KeptMessage.NEVER) {
             return switch (message.kind()) {
                 case DELAYED -> Result.DELAYED;
