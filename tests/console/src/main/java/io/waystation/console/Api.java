@@ -97,6 +97,7 @@ final class Api {
                         .header("Authorization", "Bearer " + token)
                         .method(method, HttpRequest.BodyPublishers.ofString(body))
                         .build();
+        Gestures.record();
         return client.send(request, HttpResponse.BodyHandlers.ofString());
     }
 }

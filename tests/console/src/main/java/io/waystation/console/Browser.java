@@ -62,7 +62,7 @@ final class Browser implements AutoCloseable {
             """
             window.notifications = [];
             new MutationObserver(() =>
-                document.querySelectorAll('vaadin-notification-card, .form-problem, [slot=error-message]').forEach(card => {
+                document.querySelectorAll('vaadin-notification-card, .form-problem, .page-notice, [slot=error-message]').forEach(card => {
                   const text = card.textContent.trim();
                   if (text && !window.notifications.includes(text)) window.notifications.push(text);
                 })).observe(document, {childList: true, subtree: true, characterData: true});
@@ -77,6 +77,7 @@ final class Browser implements AutoCloseable {
     private final ChromeDriver driver;
     private final String firstWindow;
     private final Grids grids;
+    private final Mouse mouse;
     private final Screenshots screenshots;
     private String root;
 
@@ -85,6 +86,7 @@ final class Browser implements AutoCloseable {
         this.root = root;
         firstWindow = driver.getWindowHandle();
         grids = new Grids(driver);
+        mouse = new Mouse(driver);
         screenshots = new Screenshots(driver);
     }
 
@@ -236,7 +238,7 @@ final class Browser implements AutoCloseable {
         await(
                 text + " in " + css,
                 () -> {
-                    driver.findElement(By.cssSelector(button)).click();
+                    mouse.click(driver.findElement(By.cssSelector(button)));
                     return firstShows(css, text) ? true : null;
                 });
     }
@@ -246,7 +248,7 @@ final class Browser implements AutoCloseable {
         await(
                 "no " + text + " in " + css,
                 () -> {
-                    driver.findElement(By.cssSelector(button)).click();
+                    mouse.click(driver.findElement(By.cssSelector(button)));
                     return firstShows(css, text) ? null : true;
                 });
     }
@@ -303,23 +305,7 @@ final class Browser implements AutoCloseable {
 
     /** Selects an item in a drop-down list. */
     void choose(String selectCss, String item) {
-        await(
-                item,
-                () -> {
-                    WebElement select = driver.findElements(By.cssSelector(selectCss)).getLast();
-                    if (select.getDomAttribute("opened") == null) {
-                        select.click();
-                    }
-                    return driver.findElements(By.cssSelector("vaadin-select-item")).stream()
-                            .filter(shown -> shown.isDisplayed())
-                            .filter(shown -> shown.getText().equals(item))
-                            .findFirst()
-                            .map(shown -> {
-                                shown.click();
-                                return true;
-                            })
-                            .orElse(null);
-                });
+        until(item, () -> mouse.choose(selectCss, item));
     }
 
     /** Uploads a file through an upload field. */
@@ -334,6 +320,7 @@ final class Browser implements AutoCloseable {
                                                         + ".shadowRoot"
                                                         + ".querySelector('input[type=file]')",
                                                 css));
+        Gestures.record();
         input.sendKeys(file.toAbsolutePath().toString());
     }
 
@@ -397,18 +384,7 @@ final class Browser implements AutoCloseable {
      * element belongs to the topmost one.
      */
     void click(String css) {
-        await(
-                "click on " + css,
-                () -> {
-                    WebElement element = driver.findElements(By.cssSelector(css)).getLast();
-                    if (!element.isDisplayed() || !element.isEnabled()) {
-                        return null;
-                    }
-                    // The driver does not always scroll to an element behind a dialog's footer.
-                    script("arguments[0].scrollIntoView({block: 'nearest'})", element);
-                    element.click();
-                    return true;
-                });
+        until("click on " + css, () -> mouse.clickLast(css));
     }
 
     /** Waits until an element has the focus, and presses Enter. */
@@ -416,20 +392,13 @@ final class Browser implements AutoCloseable {
         await(
                 "the focus on " + css,
                 () -> script("return document.activeElement.matches(arguments[0]) || null", css));
+        Gestures.record();
         new Actions(driver).sendKeys(Keys.ENTER).perform();
     }
 
     /** Drags the mouse from the middle of an element to the right. */
     void dragAcross(String css) {
-        WebElement element = see(css);
-        int step = element.getSize().getWidth() / 8;
-        new Actions(driver)
-                .moveToElement(element)
-                .clickAndHold()
-                .moveByOffset(step, 0)
-                .moveByOffset(step, 0)
-                .release()
-                .perform();
+        mouse.dragAcross(see(css));
     }
 
     /** Waits until an arbitrary condition is true. */

@@ -64,7 +64,7 @@ record Grids(ChromeDriver driver) {
         if (!button.isDisplayed()) {
             button.findElement(By.xpath("../../button")).click();
         }
-        button.click();
+        new Mouse(driver).click(button);
         return true;
     }
 

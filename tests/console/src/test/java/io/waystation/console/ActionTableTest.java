@@ -48,6 +48,7 @@ final class ActionTableTest {
             |---|---|---|---|---|
             """;
 
+    private static final Pattern DECLARES_ACTIONS = Pattern.compile("(?m)^ +@CarriesOut");
     private static final Pattern TITLE = Pattern.compile("super\\(\"(\\S+)\"\\)");
     private static final Pattern ACTION = Pattern.compile("\\b[A-Z]\\w+\\.([A-Z_]+)\\b");
     private static final Pattern DECLARATION =
@@ -80,6 +81,21 @@ final class ActionTableTest {
         carriedOut.forEach(offer -> known.add(offer.action()));
         assertEquals(Set.copyOf(ACTIONS.values()), known, "every action is in some view");
         carriedOut.forEach(offer -> assertTrue(views.containsKey(offer.view()), offer::toString));
+    }
+
+    /** Every click is a double-click, and the audit log shows whether it has acted once. */
+    @Test
+    void everyTestOfAnActionChecksThatItRanOnce() throws Exception {
+        Path sources =
+                Locations.root().resolve("tests/console/src/test/java/io/waystation/console");
+        List<String> unchecked = new ArrayList<>();
+        for (Class<?> type : testClasses()) {
+            String code = Files.readString(sources.resolve(type.getSimpleName() + ".java"));
+            if (DECLARES_ACTIONS.matcher(code).find() && !code.contains("AuditRecords.check")) {
+                unchecked.add(type.getSimpleName());
+            }
+        }
+        assertEquals(List.of(), unchecked);
     }
 
     /**

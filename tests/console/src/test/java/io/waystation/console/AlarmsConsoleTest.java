@@ -2,6 +2,9 @@ package io.waystation.console;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
+
+import java.util.List;
 
 /** Follows an alarm's remedy, and acknowledges and silences the alarm. */
 @Tag("full")
@@ -13,7 +16,7 @@ final class AlarmsConsoleTest {
     @CarriesOut(
             view = "Alarms",
             value = {"ACKNOWLEDGE_ALARM", "SILENCE_ALARM"})
-    void acknowledgesAndSilencesAnAlarm() {
+    void acknowledgesAndSilencesAnAlarm(TestInfo test) {
         Browser.assumeInstalled();
         try (ConsoleNode node = ConsoleNode.start();
                 Browser browser = Browser.open(node.url(), "en")) {
@@ -49,6 +52,7 @@ final class AlarmsConsoleTest {
             browser.click("#silences [data-action=end-silence]");
             browser.click(ALARM + " #unacknowledge-alarm");
             browser.see(ALARM + ".status-warning");
+            AuditRecords.check(test, List.of(node.home()));
         }
     }
 }

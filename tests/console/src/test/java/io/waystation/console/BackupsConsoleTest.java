@@ -15,6 +15,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -49,7 +50,7 @@ final class BackupsConsoleTest {
     @CarriesOut(
             view = "Backups",
             value = {"SCHEDULE_BACKUPS", "CREATE_BACKUP", "SEE_BACKUPS", "DELETE_BACKUPS"})
-    void schedulesEncryptedBackupsToABucket() throws IOException {
+    void schedulesEncryptedBackupsToABucket(TestInfo test) throws IOException {
         browser.go("/backups");
         browser.seeText("#schedule", "no backup schedule");
         browser.seeText("#backup-groups", "no backup");
@@ -104,6 +105,7 @@ final class BackupsConsoleTest {
         assertFalse(
                 node.output().contains(PASSPHRASE)
                         || node.output().contains(SeaweedServer.SECRET_KEY));
+        AuditRecords.check(test, List.of(node.home()));
     }
 
     private void backsUpFromTheCommandLine() throws IOException {

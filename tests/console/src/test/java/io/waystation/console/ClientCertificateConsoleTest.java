@@ -16,6 +16,7 @@ import io.waystation.wire.net.TlsOptions;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Files;
@@ -41,7 +42,7 @@ final class ClientCertificateConsoleTest {
                 "UPLOAD_CRL",
                 "REMOVE_CRL"
             })
-    void requiresAndRevokesCertificates() throws Exception {
+    void requiresAndRevokesCertificates(TestInfo test) throws Exception {
         Browser.assumeInstalled();
         CertificateIssuer issuer = new CertificateIssuer(directory);
         TlsIdentity company = issuer.authority("Company CA", 100);
@@ -80,6 +81,7 @@ final class ClientCertificateConsoleTest {
             browser.rowAction("#client-cas", "CN=Company CA", "remove-client-ca");
             browser.click("#confirm");
             browser.seeTextGone("#client-cas", "Company CA");
+            AuditRecords.check(test, List.of(node.home()));
         }
     }
 

@@ -10,11 +10,13 @@ import io.waystation.system.server.TinyProxy;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 
 /** Backs up a node through Tinyproxy to a SeaweedFS bucket with Object Lock, under a company CA. */
 @Tag("full")
@@ -24,7 +26,8 @@ final class OutboundConsoleTest {
     @CarriesOut(
             view = "Outbound connections",
             value = {"SEE_OUTBOUND", "TEST_OUTBOUND", "CHANGE_OUTBOUND"})
-    void reachesALockedBucketThroughAProxy(@TempDir Path directory) throws Exception {
+    void reachesALockedBucketThroughAProxy(TestInfo test, @TempDir Path directory)
+            throws Exception {
         Browser.assumeInstalled();
         try (TinyProxy proxy = new TinyProxy(directory.resolve("proxy"));
                 SeaweedServer s3 = SeaweedServer.start(directory.resolve("s3"))) {
@@ -34,6 +37,7 @@ final class OutboundConsoleTest {
                 ConsoleNode.setUp(browser, node.home());
                 configure(browser, proxy, s3);
                 backUp(browser, s3);
+                AuditRecords.check(test, List.of(node.home()));
             }
             String[] verify = {
                 "backup",

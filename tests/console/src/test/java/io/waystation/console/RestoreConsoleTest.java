@@ -8,6 +8,7 @@ import io.waystation.system.client.RocketClient;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;
@@ -19,7 +20,7 @@ import java.util.List;
 final class RestoreConsoleTest {
     @Test
     @CarriesOut(view = "Restore", value = "RESTORE_TOPIC")
-    void restoresATopicFromANightlyBackup(@TempDir Path target) throws Exception {
+    void restoresATopicFromANightlyBackup(TestInfo test, @TempDir Path target) throws Exception {
         Browser.assumeInstalled();
         try (ConsoleNode node = ConsoleNode.start();
                 Browser browser = Browser.open(node.url(), "en");
@@ -42,6 +43,7 @@ final class RestoreConsoleTest {
 
             browser.seeText("#operations", "Topic trial has 1 messages");
             assertEquals(List.of(body), node.bodies("trial"));
+            AuditRecords.check(test, List.of(node.home()));
         }
     }
 

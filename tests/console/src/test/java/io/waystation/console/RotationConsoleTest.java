@@ -10,6 +10,7 @@ import io.waystation.system.drill.TestCluster;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -30,7 +31,7 @@ final class RotationConsoleTest {
     @CarriesOut(
             view = "Add node",
             value = {"SEE_JOIN_TOKENS", "REVOKE_JOIN_TOKEN"})
-    void anExcludedNodeReturnsWithANewToken() throws Exception {
+    void anExcludedNodeReturnsWithANewToken(TestInfo test) throws Exception {
         Browser.assumeInstalled();
         try (TestCluster nodes = new TestCluster(PROCESS, 1, "sync", Map.of())) {
             nodes.start();
@@ -52,6 +53,7 @@ final class RotationConsoleTest {
             for (String node : TestCluster.NAMES) {
                 assertNoSecretInLog(nodes.home(node));
             }
+            AuditRecords.check(test, List.of(nodes.home("n1"), nodes.home("n3")));
         }
     }
 

@@ -4,6 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
+
+import java.util.List;
 
 /** Tests setting the recovery passphrase, and recovering from a lost key, in the browser. */
 @Tag("full")
@@ -21,7 +24,7 @@ final class SecretsConsoleTest {
                 "DISCARD_SECRETS",
                 "DISMISS_DISCARDED_SECRETS"
             })
-    void setsThePassphraseUnlocksAndDiscards() {
+    void setsThePassphraseUnlocksAndDiscards(TestInfo test) {
         Browser.assumeInstalled();
         try (ConsoleNode node = ConsoleNode.start();
                 Browser browser = Browser.open(node.url(), "en-US")) {
@@ -52,6 +55,7 @@ final class SecretsConsoleTest {
             browser.click("#dismiss-discarded");
             browser.click("#submit");
             browser.seeTextGone("#secrets-discarded", "client users");
+            AuditRecords.check(test, List.of(node.home()));
         }
     }
 

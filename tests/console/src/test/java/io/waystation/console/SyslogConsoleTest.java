@@ -6,6 +6,7 @@ import io.waystation.system.server.RsyslogServer;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;
@@ -22,7 +23,8 @@ final class SyslogConsoleTest {
     @CarriesOut(
             view = "Audit forwarding",
             value = {"SEE_SYSLOG", "TEST_SYSLOG", "CHANGE_SYSLOG"})
-    void testsAndSavesTheReceiverAndShowsItsOutage(@TempDir Path directory) throws Exception {
+    void testsAndSavesTheReceiverAndShowsItsOutage(TestInfo test, @TempDir Path directory)
+            throws Exception {
         Browser.assumeInstalled();
         try (RsyslogServer syslog =
                         new RsyslogServer(directory, "streamDriver.authMode=\"x509/certvalid\"");
@@ -57,6 +59,7 @@ final class SyslogConsoleTest {
             browser.picture("syslog-outage");
             browser.go("/");
             browser.seeText("#alarms", "Audit forwarding failed");
+            AuditRecords.check(test, List.of(node.home()));
         }
     }
 

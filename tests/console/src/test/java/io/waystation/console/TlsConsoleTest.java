@@ -7,10 +7,12 @@ import io.waystation.system.server.CommandLine;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 
 /** Tests enabling TLS and rotating the cluster CA in the browser. */
 @Tag("full")
@@ -20,8 +22,8 @@ final class TlsConsoleTest {
     @CarriesOut(
             view = "TLS",
             value = {"SEE_TLS", "SET_TLS_MODE", "ROTATE_CA"})
-    void enablesTlsRotatesTheAuthorityAndAcceptsTheWizardsProposal(@TempDir Path directory)
-            throws Exception {
+    void enablesTlsRotatesTheAuthorityAndAcceptsTheWizardsProposal(
+            TestInfo test, @TempDir Path directory) throws Exception {
         Browser.assumeInstalled();
         try (ConsoleNode node = ConsoleNode.start();
                 Browser browser = Browser.open(node.url(), "en-US")) {
@@ -46,6 +48,7 @@ final class TlsConsoleTest {
 
             importEncryptedAuthority(browser, directory);
             acceptProposal(browser, node);
+            AuditRecords.check(test, List.of(node.home()));
         }
     }
 

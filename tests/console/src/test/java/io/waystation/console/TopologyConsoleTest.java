@@ -10,6 +10,7 @@ import io.waystation.system.drill.TestCluster;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
 
 import java.io.IOException;
 import java.io.StringReader;
@@ -38,7 +39,7 @@ final class TopologyConsoleTest {
     @CarriesOut(
             view = "Nodes",
             value = {"CHANGE_NODE", "DECOMMISSION_NODE", "CANCEL_DECOMMISSION"})
-    void changesGroupsAndNodes() throws Exception {
+    void changesGroupsAndNodes(TestInfo test) throws Exception {
         Browser.assumeInstalled();
         try (TestCluster nodes = new TestCluster(PROCESS, 1, "sync", Map.of())) {
             startWithOneConsole(nodes);
@@ -59,13 +60,14 @@ final class TopologyConsoleTest {
                 browser.click("#force label");
                 page.submit("Topic orders loses", "Broker group deleted");
                 browser.seeTextGone("#broker-groups", "g2");
+                AuditRecords.check(test, List.of(nodes.home("n1")));
             }
         }
     }
 
     @Test
     @CarriesOut(view = "Nodes", value = "REPLACE_NODE")
-    void confirmsWeakerSettingsAndReplacesANode() throws Exception {
+    void confirmsWeakerSettingsAndReplacesANode(TestInfo test) throws Exception {
         Browser.assumeInstalled();
         try (TestCluster nodes = new TestCluster(PROCESS, 1, "sync", Map.of())) {
             startWithOneConsole(nodes);
@@ -78,6 +80,7 @@ final class TopologyConsoleTest {
                 page.onNode("n3", "confirm-settings");
                 page.submit("replaces console.insecure=false", "Confirmed");
                 replace(page, nodes);
+                AuditRecords.check(test, List.of(nodes.home("n1")));
             }
         }
     }
