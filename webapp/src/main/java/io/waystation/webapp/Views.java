@@ -147,7 +147,8 @@ final class Views {
                     detail(NodeView.class, "tasks/maintenance.md"),
                     detail(NodeSettingsView.class, "tasks/settings.md#node-settings"),
                     detail(AddNodeView.class, "start/first-cluster.md#3-join-two-nodes"),
-                    detail(SetupWizardView.class, "start/first-cluster.md#2-create-the-cluster"),
+                    detail(SetupWizardView.class, "start/first-cluster.md#2-create-the-cluster")
+                            .needs(Role.ADMINISTRATOR),
                     tab(BrokerGroupsView.class, "brokerGroups.title", "tasks/cluster.md"),
                     detail(BrokerGroupView.class, "tasks/maintenance.md#election-history"),
                     detail(

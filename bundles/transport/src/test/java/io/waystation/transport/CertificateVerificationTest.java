@@ -107,7 +107,7 @@ class CertificateVerificationTest {
     }
 
     private static String problem(Node node) {
-        return own(node).problem();
+        return own(node).problem().toString();
     }
 
     private static TlsStatus.NodeCertificates own(Node node) {

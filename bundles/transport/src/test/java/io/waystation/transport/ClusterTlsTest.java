@@ -230,13 +230,15 @@ class ClusterTlsTest {
         Node node = nodes.start("n2", DISABLED, file, null, Cluster.SECRET);
 
         Files.writeString(file, issuer.selfSigned("old", List.of(), 1).pem());
-        await("reported", () -> node.status().nodes().getFirst().problem().contains("expired at"));
+        await(
+                "reported",
+                () -> node.status().nodes().getFirst().problem().code().equals("IDENTITY_EXPIRED"));
         assertEquals(first, node.tls().identity().orElseThrow());
         assertRefused("renew it", () -> nodes.start("n1", ENFORCING, file, null, Cluster.SECRET));
 
         Files.writeString(file, second.pem());
         await("reloaded", () -> second.equals(node.tls().identity().orElseThrow()));
-        assertEquals("", node.status().nodes().getFirst().problem());
+        assertEquals("", node.status().nodes().getFirst().problem().toString());
     }
 
     @Test

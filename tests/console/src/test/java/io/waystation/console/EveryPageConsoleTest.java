@@ -34,7 +34,7 @@ final class EveryPageConsoleTest {
 
     private static final String OPEN =
             """
-            document.querySelectorAll('vaadin-notification-card').forEach(card => card.replaceChildren());
+            document.querySelectorAll('vaadin-notification-card, .page-notice').forEach(card => card.replaceChildren());
             window.notifications.length = 0;
             window.previousPage = location.href;
             const link = document.body.appendChild(document.createElement('a'));
@@ -138,8 +138,10 @@ final class EveryPageConsoleTest {
     void aViewerIsToldTheMissingRoleAndLedToWhatWasDeleted() {
         signIn("viewer");
         browser.go("/users");
-        browser.seeNotification("requires the role Administrator");
+        browser.seeText(".page-notice", "requires the role Administrator");
         browser.picture("missing-role-en");
+        browser.navigate("/topics");
+        browser.seeGone(".page-notice");
         DELETED.forEach((page, text) -> {
             browser.go("/" + page);
             browser.seeText("#problem", text);
@@ -157,7 +159,7 @@ final class EveryPageConsoleTest {
         browser.seeText("#show-deleted", "最近删除");
         browser.picture("deleted-topic-zh");
         browser.go("/log");
-        browser.seeNotification("操作员");
+        browser.seeText(".page-notice", "操作员");
         browser.picture("missing-role-zh");
         browser.choose("#language", "English");
         browser.seeText("h2", "Overview");

@@ -115,7 +115,9 @@ final class SafeActionsConsoleTest {
         try (Browser chinese = Browser.open(cluster.url(), "zh-CN")) {
             ConsoleNode.signIn(chinese);
             checkDialogs(
-                    chinese, "zh", List.of("整数", "新主题 ordres", "已存在", "选择器", "可用区名称", "必填", "顺序键"));
+                    chinese,
+                    "zh",
+                    List.of("整数", "新主题 ordres", "已存在", "选择器无效：存在语法错误", "可用区名称", "必填", "顺序键"));
         }
         assertEquals(0, records("SEND_MESSAGE ordres"));
 

@@ -101,7 +101,7 @@ final class UndeleteConsoleTest {
         browser.seeText("body", "You can undo this for 24 hours");
         browser.click("#confirm");
         browser.seeTextGone("#destinations", "invoices");
-        undelete("invoices", "Messages restored: 1.");
+        undelete("invoices", "Messages to restore: 1.");
         assertEquals(1, node.query("jms", "show", "invoices").findValue("depth").asInt());
     }
 

@@ -1,5 +1,6 @@
 package io.waystation.webapp.ui;
 
+import com.vaadin.flow.component.ComponentUtil;
 import com.vaadin.flow.component.HasElement;
 import com.vaadin.flow.component.Key;
 import com.vaadin.flow.component.KeyModifier;
@@ -10,6 +11,7 @@ import com.vaadin.flow.component.button.Button;
 import com.vaadin.flow.component.button.ButtonVariant;
 import com.vaadin.flow.component.html.Anchor;
 import com.vaadin.flow.component.html.Div;
+import com.vaadin.flow.component.html.Paragraph;
 import com.vaadin.flow.component.html.Span;
 import com.vaadin.flow.component.icon.VaadinIcon;
 import com.vaadin.flow.component.orderedlayout.FlexComponent;
@@ -32,9 +34,11 @@ import java.util.Locale;
 public final class MainLayout extends AppLayout implements BeforeEnterObserver {
 
     private static final long serialVersionUID = 1;
+    private static final String EXPLANATION = "explanation";
 
     private final PageTabs tabs = new PageTabs();
-    private final Div page = new Div(tabs);
+    private final Div notice = new Div();
+    private final Div page = new Div(tabs, notice);
     private final HelpLink help = new HelpLink("start/console.md");
 
     public MainLayout() {
@@ -145,9 +149,26 @@ public final class MainLayout extends AppLayout implements BeforeEnterObserver {
      */
     private void leaveClosedPage(BeforeEnterEvent event) {
         if (!event.getLocation().getPath().isEmpty()) {
-            ConsoleView.showError(getTranslation("roles.pageClosed"));
+            explainNextPage(event, getTranslation("roles.pageClosed"));
         }
         event.forwardTo("topics");
+    }
+
+    /** Leaves a text with the UI, because the page that is shown instead may get a new layout. */
+    private static void explainNextPage(BeforeEnterEvent event, String text) {
+        ComponentUtil.setData(event.getUI(), EXPLANATION, text);
+    }
+
+    /** Says why another page has opened than the requested one, until the user leaves it. */
+    private void showExplanation(UI ui) {
+        notice.removeAll();
+        if (ComponentUtil.getData(ui, EXPLANATION) instanceof String text) {
+            Paragraph explanation = new Paragraph(text);
+            explanation.addClassName("page-notice");
+            explanation.getElement().setAttribute("role", "alert");
+            notice.add(explanation);
+            ComponentUtil.setData(ui, EXPLANATION, null);
+        }
     }
 
     @Override
@@ -166,12 +187,14 @@ public final class MainLayout extends AppLayout implements BeforeEnterObserver {
                 return;
             }
             if (!open.isOpenTo(operator)) {
-                ConsoleView.showError(
+                explainNextPage(
+                        event,
                         getTranslation("roles.pageNeeds", getTranslation("role." + open.role())));
                 event.forwardTo(Links.OVERVIEW);
                 return;
             }
             tabs.show(open, operator);
+            showExplanation(event.getUI());
         } catch (ManagementException sessionEnded) {
             CurrentUser.leaveEndedSession();
         }

@@ -26,7 +26,7 @@ final class ErrorMessagesTest {
                         Finding.Kind.NODE_UNREACHABLE,
                         Finding.Severity.ERROR,
                         "",
-                        List.of("n2"),
+                        List.of(Text.plain("n2")),
                         "Unreachable nodes: n2. Start or decommission them.");
         assertEquals("无法访问的节点：n2。请启动或下线这些节点。", ErrorMessages.chinese(finding.text()));
     }

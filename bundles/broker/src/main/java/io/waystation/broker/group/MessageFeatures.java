@@ -48,9 +48,10 @@ final class MessageFeatures {
                         core.disk,
                         storage);
         sendQueue = new SendQueue(executor, commands, sends);
-        jmsLog =
-                new JmsLog(
-                        core.store, pipeline, core.disk, sends, commands, core.levels::isAtLevel7);
+        JmsLog.Conditions conditions =
+                new JmsLog.Conditions(
+                        core.levels::isAtLevel7, () -> retention.get().purges().isSpaceNeeded());
+        jmsLog = new JmsLog(core.store, pipeline, core.disk, sends, commands, conditions);
         PopReader.Context context =
                 new PopReader.Context(
                         core.clock,

@@ -256,7 +256,7 @@ final class AdminRequests {
         attributes.put("subscription", item.subscription());
         attributes.put("deletedAtMs", item.deletedAtMs());
         attributes.put("expiresAtMs", item.expiresAtMs());
-        attributes.put("messages", item.messages());
+        attributes.put("messages", deleted.returningMessages(item));
         attributes.put("nameInUse", deleted.isNameInUse(item));
         attributes.put("purge", item.isPurge());
         attributes.put("restoring", item.isRestoring());

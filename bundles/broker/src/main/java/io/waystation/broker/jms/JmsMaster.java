@@ -118,7 +118,8 @@ final class JmsMaster {
         storage = ports.storage();
         backfill = new IndexBackfill(store, reads, ports.log());
         bridges = new Bridges(store, ports, clients::publishImported, isInOtherGroup);
-        deleted = new DeletedDestinations(store, ports.isClockSuspect());
+        deleted =
+                new DeletedDestinations(store, ports.isClockSuspect(), ports.log()::isShortOfSpace);
         idle = new IdleDestinations(store);
         destinations =
                 new DestinationSweeper(

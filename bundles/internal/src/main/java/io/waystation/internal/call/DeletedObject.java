@@ -1,5 +1,7 @@
 package io.waystation.internal.call;
 
+import io.waystation.spi.text.Text;
+
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -29,7 +31,7 @@ public record DeletedObject(
         boolean nameInUse,
         List<String> brokerGroups,
         String rocketmqTopic,
-        String problem,
+        Text problem,
         boolean purge) {
 
     /** What was deleted. */
@@ -75,7 +77,7 @@ public record DeletedObject(
                 nameInUse,
                 brokerGroups,
                 rocketmqTopic,
-                "",
+                Text.EMPTY,
                 purge);
     }
 

@@ -1,5 +1,7 @@
 package io.waystation.internal.site;
 
+import io.waystation.spi.text.Text;
+
 import org.osgi.annotation.versioning.ProviderType;
 
 import java.util.List;
@@ -23,7 +25,7 @@ public interface SiteConfigurations {
      *     then in force, and {@link SiteConfigurations#replace} fails
      * @param problems why a configuration is not or only partly in force, one line each
      */
-    record Status(long appliedRevision, boolean isChangeable, List<String> problems) {}
+    record Status(long appliedRevision, boolean isChangeable, List<Text> problems) {}
 
     /** Ends the calls to a listener. */
     interface Subscription extends AutoCloseable {

@@ -1,6 +1,7 @@
 package io.waystation.internal.tls;
 
 import io.waystation.spi.Check;
+import io.waystation.spi.text.Text;
 
 import org.bouncycastle.asn1.ASN1Encodable;
 import org.bouncycastle.asn1.ASN1ObjectIdentifier;
@@ -87,8 +88,11 @@ final class CertificateDraft {
         boolean isAddress = CertificateIssuer.isAddress(host);
         Check.input(
                 isAddress ? IPAddress.isValid(host) : HOST_NAME.matcher(host).matches(),
-                "Cannot create a certificate: '%s' is neither a host name nor an IP address",
-                host);
+                Text.of(
+                        "TLS_HOST_INVALID",
+                        "Cannot create a certificate: '{0}' is neither a host name nor an IP"
+                                + " address",
+                        host));
         return new GeneralName(isAddress ? GeneralName.iPAddress : GeneralName.dNSName, host);
     }
 

@@ -1,5 +1,7 @@
 package io.waystation.internal.tls;
 
+import io.waystation.spi.text.Text;
+
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.security.cert.X509Certificate;
@@ -51,7 +53,10 @@ public record CertificateInfo(
                                             .digest(first.getEncoded())));
         } catch (GeneralSecurityException e) {
             throw TlsErrors.of(
-                    "The certificate is malformed (%s): export it again", e.getMessage());
+                    Text.of(
+                            "TLS_CERTIFICATE_MALFORMED",
+                            "The certificate is malformed ({0}): export it again",
+                            e.getMessage()));
         }
     }
 }

@@ -212,9 +212,11 @@ final class EncryptedKeys {
     private static int iterations(BigInteger count) {
         Check.input(
                 count.signum() > 0 && count.compareTo(BigInteger.valueOf(ITERATIONS_MAX)) <= 0,
-                "the key's iteration count is not from 1 to %s: convert it with 'openssl pkcs8"
-                        + " -topk8 -v2 aes256'",
-                ITERATIONS_MAX);
+                Text.of(
+                        "TLS_KEY_ITERATIONS",
+                        "the key's iteration count is not from 1 to {0}: convert it with 'openssl"
+                                + " pkcs8 -topk8 -v2 aes256'",
+                        ITERATIONS_MAX));
         return count.intValue();
     }
 

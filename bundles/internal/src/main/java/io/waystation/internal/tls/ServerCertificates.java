@@ -1,5 +1,7 @@
 package io.waystation.internal.tls;
 
+import io.waystation.spi.text.Text;
+
 import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
 import java.security.cert.CertificateParsingException;
@@ -34,14 +36,15 @@ public final class ServerCertificates {
      *
      * @param hosts the names and addresses that clients connect to; empty if they are unknown
      */
-    public static Optional<String> rejection(TlsIdentity identity, Collection<String> hosts) {
+    public static Optional<Text> rejection(TlsIdentity identity, Collection<String> hosts) {
         List<X509Certificate> chain = identity.chain();
         try {
             identity.certificate().checkValidity();
             for (int i = 0; i < chain.size(); i++) {
-                Optional<String> defect = defect(chain, i);
+                Optional<Text> defect = defect(chain, i);
                 if (defect.isPresent()) {
-                    return Optional.of(chain.get(i).getSubjectX500Principal() + " " + defect.get());
+                    return Optional.of(
+                            Text.concat(chain.get(i).getSubjectX500Principal(), " ", defect.get()));
                 }
             }
             SSLContext context =
@@ -53,30 +56,41 @@ public final class ServerCertificates {
             }
             return Optional.empty();
         } catch (SSLException | GeneralSecurityException e) {
-            return Optional.of(String.valueOf(e.getMessage()).replaceFirst("^\\(\\w+\\) ", ""));
+            return Optional.of(
+                    Text.plain(String.valueOf(e.getMessage()).replaceFirst("^\\(\\w+\\) ", "")));
         }
     }
 
-    private static Optional<String> defect(List<X509Certificate> chain, int index)
+    private static Optional<Text> defect(List<X509Certificate> chain, int index)
             throws GeneralSecurityException {
         X509Certificate certificate = chain.get(index);
         if (!servesTls(certificate)) {
-            return Optional.of("lacks the extended key usage serverAuth");
+            return Optional.of(
+                    Text.of("TLS_NO_SERVER_AUTH", "lacks the extended key usage serverAuth"));
         }
         if (certificate.getPublicKey() instanceof RSAPublicKey key
                 && key.getModulus().bitLength() < RSA_BITS_MIN) {
-            return Optional.of("has an RSA key of fewer than " + RSA_BITS_MIN + " bits");
+            return Optional.of(
+                    Text.of(
+                            "TLS_RSA_TOO_SHORT",
+                            "has an RSA key of fewer than {0} bits",
+                            RSA_BITS_MIN));
         }
         // The first version of X.509 has no extensions, and some old roots still use it.
         if (certificate.getVersion() > 1 && certificate.getBasicConstraints() < index - 1) {
-            return Optional.of("has basic constraints that do not allow the CAs below it");
+            return Optional.of(
+                    Text.of(
+                            "TLS_BASIC_CONSTRAINTS",
+                            "has basic constraints that do not allow the CAs below it"));
         }
         return chain.subList(0, index).stream()
                 .filter(below -> !NameConstraints.permit(certificate, below))
                 .findFirst()
                 .map(below ->
-                        "has name constraints that do not permit the names of "
-                                + below.getSubjectX500Principal());
+                        Text.of(
+                                "TLS_NAME_CONSTRAINTS",
+                                "has name constraints that do not permit the names of {0}",
+                                below.getSubjectX500Principal()));
     }
 
     private static boolean servesTls(X509Certificate certificate)

@@ -150,7 +150,9 @@ public record TlsFiles(Path certificate, @Nullable Path key, @Nullable Path pass
     public static List<X509Certificate> certificates(byte[] bytes) {
         Check.input(
                 !isKeyStore(bytes),
-                "this is a key store: export its certificates with 'keytool -list -rfc'");
+                Text.of(
+                        "TLS_IS_KEY_STORE",
+                        "this is a key store: export its certificates with 'keytool -list -rfc'"));
         String text = text(bytes);
         List<X509Certificate> found =
                 text.contains("-----BEGIN") ? Pem.certificates(text) : Pem.decode(bytes);
@@ -180,12 +182,22 @@ public record TlsFiles(Path certificate, @Nullable Path key, @Nullable Path pass
             if (e instanceof UnrecoverableKeyException
                     || e.getCause() instanceof UnrecoverableKeyException) {
                 throw passwordFile == null
-                        ? TlsErrors.of("the key store has a password: name its password file")
+                        ? TlsErrors.of(
+                                Text.of(
+                                        "TLS_STORE_NEEDS_PASSWORD",
+                                        "the key store has a password: name its password file"))
                         : TlsErrors.of(
-                                "cannot be opened with the password in %s: correct its first line",
-                                passwordSource);
+                                Text.of(
+                                        "TLS_STORE_WRONG_PASSWORD",
+                                        "cannot be opened with the password in {0}: correct its"
+                                                + " first line",
+                                        passwordSource));
             }
-            throw TlsErrors.of("the key store is damaged (%s): export it again", e);
+            throw TlsErrors.of(
+                    Text.of(
+                            "TLS_STORE_DAMAGED",
+                            "the key store is damaged ({0}): export it again",
+                            e));
         }
     }
 
@@ -208,7 +220,10 @@ public record TlsFiles(Path certificate, @Nullable Path key, @Nullable Path pass
             }
         }
         if (first == null) {
-            throw TlsErrors.of("holds no key with a certificate: export it with its private key");
+            throw TlsErrors.of(
+                    Text.of(
+                            "TLS_STORE_WITHOUT_KEY",
+                            "holds no key with a certificate: export it with its private key"));
         }
         return new Content(first, List.copyOf(trusted));
     }
@@ -216,19 +231,26 @@ public record TlsFiles(Path certificate, @Nullable Path key, @Nullable Path pass
     private static byte[] bytes(Path file) {
         Check.input(
                 Files.isRegularFile(file),
-                "%s is missing or is not a file: correct the path",
-                file);
+                Text.of(
+                        "TLS_FILE_MISSING",
+                        "{0} is missing or is not a file: correct the path",
+                        file));
         try (InputStream in = Files.newInputStream(file)) {
             byte[] bytes = in.readNBytes(FILE_BYTES_MAX + 1);
             Check.input(
                     bytes.length <= FILE_BYTES_MAX,
-                    "%s is larger than 1 MiB: correct the path",
-                    file);
+                    Text.of(
+                            "TLS_FILE_TOO_LARGE",
+                            "{0} is larger than 1 MiB: correct the path",
+                            file));
             return bytes;
         } catch (IOException e) {
             throw TlsErrors.of(
-                    "cannot read %s (%s): check its owner and permissions",
-                    file, e.getClass().getSimpleName());
+                    Text.of(
+                            "TLS_FILE_UNREADABLE",
+                            "cannot read {0} ({1}): check its owner and permissions",
+                            file,
+                            e.getClass().getSimpleName()));
         }
     }
 

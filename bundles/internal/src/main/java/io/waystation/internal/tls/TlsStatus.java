@@ -1,5 +1,7 @@
 package io.waystation.internal.tls;
 
+import io.waystation.spi.text.Text;
+
 import java.util.List;
 
 /**
@@ -30,6 +32,6 @@ public record TlsStatus(
             String node,
             String mode,
             List<CertificateInfo> certificates,
-            String problem,
+            Text problem,
             String routeExchange) {}
 }

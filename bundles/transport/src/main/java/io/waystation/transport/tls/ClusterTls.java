@@ -141,7 +141,11 @@ record ClusterTls(
         requireMajority();
         service.change(state -> {
             TlsIdentity next = state.authority().next();
-            Check.input(next != null, "No CA is prepared: run 'waystation tls prepare-ca' first");
+            Check.input(
+                    next != null,
+                    Text.of(
+                            "TLS_NO_CA_PREPARED",
+                            "No CA is prepared: run 'waystation tls prepare-ca' first"));
             Objects.requireNonNull(next).requireValid("The prepared CA", clock.instant());
             requireUsable(next);
             return state.with(state.authority().with(next, null, clock.millis()));
@@ -185,7 +189,10 @@ record ClusterTls(
      */
     private void requireMajority() {
         Check.input(
-                service.isEnabled(), "TLS is disabled: run 'waystation tls mode permissive' first");
+                service.isEnabled(),
+                Text.of(
+                        "TLS_IS_DISABLED",
+                        "TLS is disabled: run 'waystation tls mode permissive' first"));
         int reached = liveReports().size();
         int all = transport.nodes().size();
         Check.input(

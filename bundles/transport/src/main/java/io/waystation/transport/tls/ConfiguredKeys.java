@@ -41,8 +41,7 @@ record ConfiguredKeys(@Nullable TlsIdentity identity, List<X509Certificate> trus
                 keys ->
                         files == null || keys.identity == null
                                 ? Optional.empty()
-                                : files.rejection(SETTING, keys.identity, setup.requiredHosts())
-                                        .map(Text::toString));
+                                : files.rejection(SETTING, keys.identity, setup.requiredHosts()));
     }
 
     private static ConfiguredKeys read(
@@ -57,13 +56,15 @@ record ConfiguredKeys(@Nullable TlsIdentity identity, List<X509Certificate> trus
         identity.requireValid(source, now);
         Check.input(
                 !identity.key().getAlgorithm().equals("DSA"),
-                "%s: TLS 1.3 does not support DSA: use an RSA or EC key",
-                source);
+                Text.of(
+                        "TLS_KEY_DSA",
+                        "{0}: TLS 1.3 does not support DSA: use an RSA or EC key",
+                        source));
         ConfiguredKeys keys = new ConfiguredKeys(identity, trust);
         keys.rejection(identity.chain())
                 .ifPresent(reason -> {
                     throw new WaystationException(
-                            WaystationException.Category.ERROR, source + " " + reason);
+                            WaystationException.Category.ERROR, Text.concat(source, " ", reason));
                 });
         return keys;
     }
@@ -73,14 +74,16 @@ record ConfiguredKeys(@Nullable TlsIdentity identity, List<X509Certificate> trus
      * configured certificate and trusted CAs, every peer's certificate must be issued by one of
      * those CAs.
      */
-    Optional<String> rejection(List<X509Certificate> chain) {
+    Optional<Text> rejection(List<X509Certificate> chain) {
         if (identity == null || trust.isEmpty()) {
             return Optional.empty();
         }
         if (chain.isEmpty()) {
             return Optional.of(
-                    "has no certificate, but tls.trust requires one: set tls.certificate on that"
-                            + " node");
+                    Text.of(
+                            "TLS_PEER_WITHOUT_CERTIFICATE",
+                            "has no certificate, but tls.trust requires one: set tls.certificate on"
+                                    + " that node"));
         }
         try {
             // Validate every peer's certificate as a server certificate, because many CAs do not
@@ -90,10 +93,12 @@ record ConfiguredKeys(@Nullable TlsIdentity identity, List<X509Certificate> trus
             return Optional.empty();
         } catch (CertificateException e) {
             return Optional.of(
-                    "is not accepted by tls.trust (issuer %s; %s): add the issuer to tls.trust, or replace the certificate"
-                            .formatted(
-                                    chain.getFirst().getIssuerX500Principal(),
-                                    Objects.requireNonNullElse(e.getCause(), e).getMessage()));
+                    Text.of(
+                            "TLS_NOT_TRUSTED",
+                            "is not accepted by tls.trust (issuer {0}; {1}): add the issuer to"
+                                    + " tls.trust, or replace the certificate",
+                            chain.getFirst().getIssuerX500Principal(),
+                            Objects.requireNonNullElse(e.getCause(), e).getMessage()));
         }
     }
 }

@@ -6,6 +6,7 @@ import io.waystation.internal.tls.RouteEncryption;
 import io.waystation.internal.tls.TlsPolicy;
 import io.waystation.internal.tls.TlsStatus;
 import io.waystation.spi.NodeId;
+import io.waystation.spi.text.Text;
 
 import java.security.cert.X509Certificate;
 import java.util.List;
@@ -25,7 +26,7 @@ record NodeReport(
         TlsPolicy minimum,
         TlsPolicy mode,
         Map<String, List<X509Certificate>> chains,
-        String problem,
+        Text problem,
         List<String> hosts,
         String routeExchange) {
     static final String ISSUED = "node";
@@ -56,7 +57,8 @@ record NodeReport(
                 new TextFields()
                         .put("minimum", minimum.label())
                         .put("mode", mode.label())
-                        .put("problem", problem)
+                        .put("problem", problem.toString())
+                        .put("problemCodes", problem.codes())
                         .put("hosts", String.join("\n", hosts))
                         .put("routeExchange", routeExchange)
                         .put("uses", String.join("\n", chains.keySet()));
@@ -73,7 +75,7 @@ record NodeReport(
                 TlsPolicy.parse(fields.text("minimum")),
                 TlsPolicy.parse(fields.text("mode")),
                 chains,
-                fields.text("problem"),
+                Text.decode(fields.text("problem"), fields.text("problemCodes", "")),
                 fields.text("hosts").lines().toList(),
                 fields.text("routeExchange"));
     }

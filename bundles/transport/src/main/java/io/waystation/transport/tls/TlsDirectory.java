@@ -71,7 +71,7 @@ final class TlsDirectory {
     private @Nullable TlsIdentity issued;
 
     private @Nullable TlsIdentity presented;
-    private volatile String problem = "";
+    private volatile Text problem = Text.EMPTY;
 
     TlsDirectory(TlsSetup setup) {
         this(setup, setup.directory(), new EncryptedFiles(new KeyRing(setup.data())));
@@ -260,19 +260,15 @@ final class TlsDirectory {
             presented = next;
         }
         issued = next;
-        problem =
-                issuer.refusal(setup.node(), required)
-                        .or(() -> rejection)
-                        .map(Text::toString)
-                        .orElse("");
+        problem = issuer.refusal(setup.node(), required).or(() -> rejection).orElse(Text.EMPTY);
         if (!problem.isEmpty()) {
             LOG.error("{}", problem);
         }
         return presented;
     }
 
-    /** Returns why clients would refuse the newest certificate, or an empty string. */
-    String problem() {
+    /** Returns why clients would refuse the newest certificate, or an empty text. */
+    Text problem() {
         return problem;
     }
 
@@ -358,8 +354,11 @@ final class TlsDirectory {
     private WaystationException unwritable(IOException e) {
         return new WaystationException(
                 WaystationException.Category.ERROR,
-                "Cannot write to %s (%s): check its owner and the free space"
-                        .formatted(directory, e));
+                Text.of(
+                        "TLS_DIRECTORY_UNWRITABLE",
+                        "Cannot write to {0} ({1}): check its owner and the free space",
+                        directory,
+                        e));
     }
 
     private static FileAttribute<?> permissions(String text) {

@@ -76,7 +76,7 @@ public final class TlsService implements NodeTls, AutoCloseable {
     private volatile @Nullable SSLContext context;
     private volatile @Nullable TlsAdmin admin;
     private volatile @Nullable ClusterFeatures features;
-    private volatile String problem = "";
+    private volatile Text problem = Text.EMPTY;
     private volatile Supplier<RouteEncryption> routes = () -> RouteEncryption.NONE;
     private volatile String encryptionProblem = "";
     private volatile List<X509Certificate> otherSite = List.of();
@@ -118,9 +118,9 @@ public final class TlsService implements NodeTls, AutoCloseable {
             otherPorts.values().forEach(WatchedFiles::poll);
             apply(directory.withUnlocked(exchange.mergeInto(view.state())));
             refreshEncryption();
-            problem = "";
+            problem = Text.EMPTY;
         } catch (RuntimeException e) {
-            String message = String.valueOf(e.getMessage());
+            Text message = Text.of(e);
             if (!message.equals(problem) && !executor.isClosed()) {
                 LOG.error(
                         "Cannot update TLS; the previous configuration stays in use: {}", message);
@@ -242,7 +242,7 @@ public final class TlsService implements NodeTls, AutoCloseable {
 
     private NodeReport report(TlsPolicy mode, @Nullable TlsIdentity identity) {
         Map<String, List<X509Certificate>> chains = new TreeMap<>();
-        List<String> problems = new ArrayList<>(List.of(problem, configured.problem()));
+        List<Text> problems = new ArrayList<>(List.of(problem, configured.problem()));
         if (identity != null) {
             chains.put(
                     setup.certificate() == null ? NodeReport.ISSUED : NodeReport.CONFIGURED,
@@ -253,12 +253,12 @@ public final class TlsService implements NodeTls, AutoCloseable {
             chains.put(setting, files.get().identity().chain());
             problems.add(files.problem());
         });
-        problems.removeIf(String::isEmpty);
+        problems.removeIf(Text::isEmpty);
         return new NodeReport(
                 setup.minimum(),
                 mode,
                 chains,
-                String.join("; ", problems),
+                Text.join("; ", problems),
                 List.copyOf(setup.requiredHosts()),
                 routes.get().label());
     }
@@ -283,7 +283,7 @@ public final class TlsService implements NodeTls, AutoCloseable {
 
     /** Returns how connections between nodes are secured. */
     public PeerTls peers() {
-        return new PeerTls(this, chain -> configured.get().rejection(chain));
+        return new PeerTls(this, chain -> configured.get().rejection(chain).map(Text::toString));
     }
 
     @Override
@@ -334,8 +334,7 @@ public final class TlsService implements NodeTls, AutoCloseable {
                         content ->
                                 setting.startsWith("dr.")
                                         ? Optional.empty()
-                                        : files.rejection(setting, content.identity(), List.of())
-                                                .map(Text::toString));
+                                        : files.rejection(setting, content.identity(), List.of()));
         otherPorts.put(setting, watched);
         refresh();
         return watched;

@@ -2,6 +2,7 @@ package io.waystation.transport.tls;
 
 import io.waystation.spi.Check;
 import io.waystation.spi.WaystationException;
+import io.waystation.spi.text.Text;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,10 +25,10 @@ final class WatchedFiles<T> implements Supplier<T> {
 
     private final List<Path> files;
     private final Supplier<T> reload;
-    private final Function<T, Optional<String>> rejection;
+    private final Function<T, Optional<Text>> rejection;
     private volatile T value;
-    private volatile String defect = "";
-    private volatile String problem = "";
+    private volatile Text defect = Text.EMPTY;
+    private volatile Text problem = Text.EMPTY;
     private List<Object> loadedVersion;
 
     /**
@@ -41,16 +42,16 @@ final class WatchedFiles<T> implements Supplier<T> {
             List<Path> files,
             Supplier<T> load,
             Supplier<T> reload,
-            Function<T, Optional<String>> rejection) {
+            Function<T, Optional<Text>> rejection) {
         this.rejection = rejection;
         this.files = files;
         this.reload = reload;
         loadedVersion = version(files);
         value = load.get();
-        setDefect(rejection.apply(value).orElse(""));
+        setDefect(rejection.apply(value).orElse(Text.EMPTY));
     }
 
-    private void setDefect(String text) {
+    private void setDefect(Text text) {
         defect = text;
         if (!text.isEmpty()) {
             LOG.warn("{}", text);
@@ -64,16 +65,15 @@ final class WatchedFiles<T> implements Supplier<T> {
         }
         try {
             T next = reload.get();
-            String nextDefect = rejection.apply(next).orElse("");
-            Check.input(
-                    nextDefect.isEmpty() || rejection.apply(value).isPresent(), "%s", nextDefect);
+            Text nextDefect = rejection.apply(next).orElse(Text.EMPTY);
+            Check.input(nextDefect.isEmpty() || rejection.apply(value).isPresent(), nextDefect);
             value = next;
             setDefect(nextDefect);
             loadedVersion = version;
-            problem = "";
+            problem = Text.EMPTY;
             LOG.info("Reloaded {}", files);
         } catch (WaystationException e) {
-            String message = String.valueOf(e.getMessage());
+            Text message = Text.of(e);
             if (!message.equals(problem)) {
                 LOG.warn("{}. The previous certificate stays in use.", message);
             }
@@ -93,7 +93,7 @@ final class WatchedFiles<T> implements Supplier<T> {
         return version;
     }
 
-    String problem() {
+    Text problem() {
         return problem.isEmpty() ? defect : problem;
     }
 

@@ -88,7 +88,8 @@ final class SimulatedFinder implements MessageFinder {
     @Override
     public long positionKeeping(long bytesMax) {
         Long found = visible().ceilingKey(tables.appliedPosition - bytesMax);
-        return found == null ? tables.appliedPosition : found;
+        boolean fits = tables.appliedPosition - tables.trimmedPosition <= bytesMax;
+        return found != null ? found : fits ? tables.trimmedPosition : tables.appliedPosition;
     }
 
     private NavigableMap<Long, StoredMessage> visible() {

@@ -100,6 +100,10 @@ final class JmsNode
     DelayedStrategy.FaultRates faultRates = DelayedStrategy.FaultRates.STABLE;
     UnaryOperator<GroupStore> storeFault = store -> store;
     DiskUsage disk = DiskUsage.UNLIMITED;
+
+    /** Applies from the next crash. */
+    GroupSetup.Retention retention = GroupSetup.Retention.FOREVER;
+
     boolean mayRefuseWrites = true;
     SiteSetup site = SiteSetup.NONE;
     private ClusterFeatures features = ClusterFeatures.latest();
@@ -310,7 +314,7 @@ final class JmsNode
                         "C",
                         ByteBuffer.allocate(8),
                         new GroupSetup.Topics(true, 4),
-                        GroupSetup.Retention.FOREVER,
+                        retention,
                         new GroupSetup.Pending(
                                 List.of(1L),
                                 3_600_000,

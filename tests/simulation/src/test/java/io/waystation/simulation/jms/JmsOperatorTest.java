@@ -15,9 +15,12 @@ import static io.waystation.wire.jms.JmsField.SHARED;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.waystation.broker.group.config.GroupSetup;
 import io.waystation.broker.jms.store.Table;
 import io.waystation.spi.cluster.FeatureLevel;
+import io.waystation.wire.WireException;
 import io.waystation.wire.jms.JmsAddress;
 import io.waystation.wire.jms.JmsCommand;
 import io.waystation.wire.jms.JmsField;
@@ -96,6 +99,60 @@ final class JmsOperatorTest {
     }
 
     @Test
+    void anUndoDoesNotBringBackAnUnsubscribedSubscription() {
+        long kept = client.open(durable("kept"));
+        close(client.open(durable("ended")));
+        client.send(message(TOPIC, "a"));
+        assertEquals(2, purge(TOPIC, ""));
+        client.call(JmsOperation.UNSUBSCRIBE, fields(NAME, "ended"));
+        assertEquals(1L, deletions(client).getFirst().get(PROPERTIES).get("messages"));
+
+        undo(client);
+
+        assertEquals(List.of("a"), client.consume(kept));
+        assertEquals(1, subscriptions().size());
+        node.assertEmpty();
+    }
+
+    @Test
+    void anUndoWaitsForTheUndeleteOfADeletedSubscription() {
+        client.open(durable("kept"));
+        close(client.open(durable("deleted")));
+        client.send(message(TOPIC, "a"));
+        purge(TOPIC, "");
+        client.manage(
+                JmsCommand.DELETE_SUBSCRIPTION,
+                fields(PROPERTIES, subscriptions().getLast().get(PROPERTIES)));
+        assertThrows(WireException.class, () -> undo(client));
+
+        client.manage(
+                JmsCommand.UNDELETE,
+                fields(PROPERTIES, deletions(client).getLast().get(PROPERTIES)));
+        undo(client);
+
+        assertEquals(List.of("a"), client.consume(client.open(durable("deleted"))));
+    }
+
+    @Test
+    void purgesYieldToTheSizeLimit() {
+        node.retention = new GroupSetup.Retention(0, 100_000, 100);
+        node.crash();
+        ModelClient operator = node.connect();
+        operator.send(message(QUEUE, "a"));
+        purge(QUEUE, "");
+        node.advanceTime(2_000);
+        assertEquals(1, deletions(operator).size());
+
+        operator.send(message(QUEUE, "x".repeat(95_000)));
+        operator.send(message(QUEUE, "last"));
+        node.advanceTime(2_000);
+        assertEquals(List.of(), deletions(operator));
+
+        assertEquals(2, purge(QUEUE, ""));
+        assertEquals(List.of(), deletions(operator));
+    }
+
+    @Test
     void aPermanentPurgeAlsoFreesTheEarlierOnes() {
         client.send(message(QUEUE, "a"));
         purge(QUEUE, "");
@@ -141,7 +198,7 @@ final class JmsOperatorTest {
         client.send(message(QUEUE, "dead"), message(DEAD, "direct"));
         long consumer = client.open(QUEUE);
         client.call(JmsOperation.ROLLBACK, fields(DELIVERY_IDS, ids(client.receive(consumer, 1))));
-        client.call(JmsOperation.CLOSE_CONSUMER, fields(JmsField.CONSUMER, consumer));
+        close(consumer);
         client.manage(JmsCommand.DELETE_DESTINATION, fields(DESTINATION, QUEUE));
 
         // The first step covers the scheduled messages.
@@ -161,6 +218,14 @@ final class JmsOperatorTest {
                 fields(DESTINATION, destination)
                         .with(SELECTOR, selector)
                         .with(PROPERTIES, Map.of(JmsCommand.UNDOABLE, true)));
+    }
+
+    private void close(long consumer) {
+        client.call(JmsOperation.CLOSE_CONSUMER, fields(JmsField.CONSUMER, consumer));
+    }
+
+    private List<JmsFields> subscriptions() {
+        return client.manage(JmsCommand.LIST_SUBSCRIPTIONS, fields(DESTINATION, TOPIC)).get(ITEMS);
     }
 
     private static JmsFields durable(String name) {

@@ -19,6 +19,7 @@ import io.waystation.internal.tls.TlsStatus;
 import io.waystation.management.security.tls.TlsActions;
 import io.waystation.management.service.Operator;
 import io.waystation.webapp.ui.DataGrid;
+import io.waystation.webapp.ui.ErrorMessages;
 import io.waystation.webapp.ui.Form;
 import io.waystation.webapp.ui.LiveView;
 import io.waystation.webapp.ui.MainLayout;
@@ -101,7 +102,11 @@ public final class TlsView extends LiveView<TlsStatus> {
         for (TlsStatus.NodeCertificates node : status.nodes()) {
             node.certificates().forEach(each -> rows.add(new Row(node.node(), node.mode(), each)));
             if (!node.problem().isEmpty()) {
-                warnings.add(getTranslation("tls.problem", node.node(), node.problem()));
+                warnings.add(
+                        getTranslation(
+                                "tls.problem",
+                                node.node(),
+                                ErrorMessages.translate(node.problem())));
             }
         }
         if (isEnabled && !status.unreported().isEmpty()) {

@@ -34,7 +34,7 @@ public final class JmsLog {
     private final DiskGuard disk;
     private final CommandDispatcher dispatcher;
     private final SendWriter sends;
-    private final BooleanSupplier isEverySiteAtLevel7;
+    private final Conditions conditions;
 
     /**
      * Messages to export from JMS to the first queue of a RocketMQ topic. The topic is created if
@@ -42,14 +42,17 @@ public final class JmsLog {
      */
     public record Export(String topic, List<MessageDraft> messages) {}
 
+    /** The facts about the group that decide what JMS may write and keep. */
+    public record Conditions(BooleanSupplier isEverySiteAtLevel7, BooleanSupplier isShortOfSpace) {}
+
     public JmsLog(
             GroupStore store,
             BatchPipeline pipeline,
             DiskGuard disk,
             SendWriter sends,
             CommandDispatcher dispatcher,
-            BooleanSupplier isEverySiteAtLevel7) {
-        this.isEverySiteAtLevel7 = isEverySiteAtLevel7;
+            Conditions conditions) {
+        this.conditions = conditions;
         this.sends = sends;
         this.store = store;
         this.pipeline = pipeline;
@@ -74,7 +77,12 @@ public final class JmsLog {
 
     /** Returns whether this site and its mirror site, if it has one, are at feature level 7. */
     public boolean isEverySiteAtLevel7() {
-        return isEverySiteAtLevel7.getAsBoolean();
+        return conditions.isEverySiteAtLevel7.getAsBoolean();
+    }
+
+    /** Returns whether the disk or the group's size limit leaves no room for purged messages. */
+    public boolean isShortOfSpace() {
+        return isDiskFullFor(0) || conditions.isShortOfSpace.getAsBoolean();
     }
 
     /** Returns the position of the first record that was stored at or after a time. */

@@ -35,7 +35,12 @@ public final class Purges {
 
     /** Returns whether a purge that is made now could be undone. */
     public boolean canBeUndone() {
-        return undo.isEverySiteAtLevel7.getAsBoolean() && !isSpaceNeeded.getAsBoolean();
+        return undo.isEverySiteAtLevel7.getAsBoolean() && !isSpaceNeeded();
+    }
+
+    /** Returns whether the disk or the group's size limit leaves no room for purged messages. */
+    public boolean isSpaceNeeded() {
+        return isSpaceNeeded.getAsBoolean();
     }
 
     /** Deletes what a purge hides. The caller then removes the deletion. */

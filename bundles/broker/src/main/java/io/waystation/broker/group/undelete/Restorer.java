@@ -12,6 +12,7 @@ import io.waystation.broker.group.state.GroupView;
 import io.waystation.broker.group.state.Overlay;
 import io.waystation.spi.env.NodeClock;
 import io.waystation.spi.log.BatchBuilder;
+import io.waystation.spi.text.Text;
 
 import java.util.Map;
 import java.util.Set;
@@ -93,7 +94,10 @@ final class Restorer {
         }
         SuccessorCopy copy = new SuccessorCopy(parts, topic, successor);
         if (!copy.isComplete() && parts.sends().isDiskFull()) {
-            outcome.refused(new Refusal(Refusal.Reason.DISK_FULL, "the disk is almost full"));
+            outcome.refused(
+                    new Refusal(
+                            Refusal.Reason.DISK_FULL,
+                            Text.of("UNDELETE_DISK_FULL", "the disk is almost full")));
             return;
         }
         boolean hasCaughtUp = copy.writeSlice(batch);

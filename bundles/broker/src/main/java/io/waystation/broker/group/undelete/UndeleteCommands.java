@@ -3,6 +3,7 @@ package io.waystation.broker.group.undelete;
 import io.waystation.broker.group.command.Completion;
 import io.waystation.broker.group.command.Reply;
 import io.waystation.broker.group.format.Deletion;
+import io.waystation.spi.text.Text;
 
 import java.util.List;
 
@@ -24,7 +25,7 @@ public interface UndeleteCommands {
      *
      * @param problem why the last step of its restoration failed; empty if none did
      */
-    record Item(Deletion deletion, String problem) {}
+    record Item(Deletion deletion, Text problem) {}
 
     void list(Reply<Listing> reply);
 

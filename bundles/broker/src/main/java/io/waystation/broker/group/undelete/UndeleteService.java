@@ -21,6 +21,7 @@ import io.waystation.broker.group.state.GroupView;
 import io.waystation.broker.group.state.Overlay;
 import io.waystation.spi.env.NodeClock;
 import io.waystation.spi.log.BatchBuilder;
+import io.waystation.spi.text.Text;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -50,7 +51,7 @@ public final class UndeleteService implements UndeleteCommands, GroupFeature {
     private final Restorer restorer;
     private final ClockGuard clockGuard;
     private final CommandDispatcher dispatcher;
-    private final Map<Long, String> problems = new HashMap<>();
+    private final Map<Long, Text> problems = new HashMap<>();
 
     /** The ids of the deletions that wait for their next step. The first one's may be running. */
     private final Set<Long> due = new LinkedHashSet<>();
@@ -121,7 +122,8 @@ public final class UndeleteService implements UndeleteCommands, GroupFeature {
     }
 
     private Item item(List<Deletion> family) {
-        return new Item(family.getFirst(), problems.getOrDefault(family.getFirst().id(), ""));
+        return new Item(
+                family.getFirst(), problems.getOrDefault(family.getFirst().id(), Text.EMPTY));
     }
 
     private void begin(long id, Completion completion) {
@@ -149,11 +151,16 @@ public final class UndeleteService implements UndeleteCommands, GroupFeature {
 
     private @Nullable Refusal validate(@Nullable Deletion deletion) {
         if (deletion == null) {
-            return new Refusal(Refusal.Reason.OVER, "the deletion can no longer be undone");
+            return new Refusal(
+                    Refusal.Reason.OVER,
+                    Text.of("UNDELETE_OVER", "the deletion can no longer be undone"));
         }
         if (deletion.activePurge() != null && isSuperseded(deletion)) {
             return new Refusal(
-                    Refusal.Reason.INVALID, "undo the topic's later purge or deletion first");
+                    Refusal.Reason.INVALID,
+                    Text.of(
+                            "UNDELETE_SUPERSEDED",
+                            "undo the topic's later purge or deletion first"));
         }
         TopicSettings topic = deletion.deletedTopic();
         return topic != null && parts.overlay.topic(topic.name()) == null
@@ -259,7 +266,8 @@ public final class UndeleteService implements UndeleteCommands, GroupFeature {
 
         @Override
         public void refused(Refusal refusal) {
-            if (!refusal.text().equals(problems.put(id, refusal.text()))) {
+            Text problem = Text.decode(refusal.text(), refusal.codes());
+            if (!problem.equals(problems.put(id, problem))) {
                 LOG.warn("Failed to undo deletion {}; will retry: {}", id, refusal.text());
             }
             due.remove(id);

@@ -21,6 +21,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -32,7 +33,7 @@ import java.util.stream.Stream;
  * sort keys, and so precede the newer ones.
  *
  * <p>A purge moves messages to a deleted twin of their subscription, whose successor is the
- * original.
+ * original. Its undo does not bring back a subscription that has ended since.
  */
 public final class DeletedDestinations {
 
@@ -52,13 +53,20 @@ public final class DeletedDestinations {
     private final Rows rows;
     private final Catalog catalog;
     private final BooleanSupplier isClockSuspect;
+    private final BooleanSupplier isShortOfSpace;
     private final NavigableMap<Long, DeletedDestination> byId = new TreeMap<>();
     private final Set<Long> restoring = new LinkedHashSet<>();
     private long nextExpiryNs;
     private boolean isSpaceNeeded;
 
-    /** Loads the deletions. */
-    public DeletedDestinations(QueueStore store, BooleanSupplier isClockSuspect) {
+    /**
+     * Loads the deletions.
+     *
+     * @param isShortOfSpace returns whether purged messages must give up their space
+     */
+    public DeletedDestinations(
+            QueueStore store, BooleanSupplier isClockSuspect, BooleanSupplier isShortOfSpace) {
+        this.isShortOfSpace = isShortOfSpace;
         this.store = store;
         this.rows = store.rows();
         this.catalog = store.catalog();
@@ -94,7 +102,7 @@ public final class DeletedDestinations {
 
     /** Returns whether a purge that is made now could be undone. */
     public boolean keepsPurges() {
-        return catalog.gate().isOpenForLevel7() && !store.payloads().isDiskFull();
+        return catalog.gate().isOpenForLevel7() && !isShortOfSpace.getAsBoolean();
     }
 
     /**
@@ -134,22 +142,37 @@ public final class DeletedDestinations {
                 : deleted.holder().subscriptions.stream().anyMatch(each -> successor(each) != null);
     }
 
+    /** Returns the number of messages that an undelete would bring back now. */
+    public long returningMessages(DeletedDestination deleted) {
+        return deleted.holder().subscriptions.stream()
+                .filter(each -> !isOrphan(deleted, each))
+                .mapToLong(each -> each.counters.depth)
+                .sum();
+    }
+
     /** Undoes a deletion. It stays listed while its messages move to a successor. */
     public void undelete(long id) {
         DeletedDestination deleted = byId.get(id);
         if (deleted == null) {
-            throw JmsError.INVALID_DESTINATION.exception("The deletion can no longer be undone");
+            throw JmsError.INVALID_DESTINATION.exception(
+                    CodedMessage.of("JMS_UNDELETE_OVER", "The deletion can no longer be undone"));
         }
         Destination holder = deleted.holder();
         holder.subscriptions.forEach(this::requireCompatibleSuccessor);
+        List<Subscription> orphans =
+                holder.subscriptions.stream().filter(each -> isOrphan(deleted, each)).toList();
+        requireDispensable(orphans, holder);
         List<Subscription> returning =
-                holder.subscriptions.stream().filter(each -> successor(each) == null).toList();
+                holder.subscriptions.stream()
+                        .filter(each -> successor(each) == null && !isOrphan(deleted, each))
+                        .toList();
         boolean restoresSettings =
                 deleted.isPurge() ? !isNameInUse(deleted) : deleted.subscription().isEmpty();
         Destination destination = catalog.reinstate(holder, returning);
         if (restoresSettings) {
             catalog.configure(destination, holder.ownSettings());
         }
+        orphans.forEach(catalog::unsubscribe);
         returning.forEach(store.queues()::resumeTimers);
         save(deleted.restoring(true));
         merge(id, new WorkBudget());
@@ -185,7 +208,7 @@ public final class DeletedDestinations {
 
     private @Nullable Subscription successor(Subscription deleted) {
         JmsAddress address = deleted.destination().address();
-        if (!address.isQueue() && !deleted.spec().isSchedule()) {
+        if (isNamed(deleted)) {
             return catalog.subscription(deleted.spec().key());
         }
         return Stream.ofNullable(catalog.find(address))
@@ -193,6 +216,41 @@ public final class DeletedDestinations {
                 .filter(each -> each.spec().key().equals(deleted.spec().key()))
                 .findFirst()
                 .orElse(null);
+    }
+
+    /** Returns whether an application has created a subscription, and so can end it. */
+    private static boolean isNamed(Subscription subscription) {
+        return !subscription.destination().address().isQueue() && !subscription.spec().isSchedule();
+    }
+
+    /** Returns whether a twin has the purged messages of a subscription that no longer exists. */
+    private boolean isOrphan(DeletedDestination deleted, Subscription twin) {
+        return deleted.isPurge() && isNamed(twin) && successor(twin) == null;
+    }
+
+    /** An undo drops its orphans, unless they are all it has or their subscriptions can return. */
+    private void requireDispensable(List<Subscription> orphans, Destination holder) {
+        if (orphans.isEmpty()) {
+            return;
+        }
+        Set<SubscriptionSpec.Key> undeletable =
+                byId.values().stream()
+                        .filter(each ->
+                                !each.isPurge() && each.holder().address().equals(holder.address()))
+                        .flatMap(each -> each.holder().subscriptions.stream())
+                        .map(each -> each.spec().key())
+                        .collect(Collectors.toSet());
+        for (Subscription orphan : orphans) {
+            if (orphans.size() == holder.subscriptions.size()
+                    || undeletable.contains(orphan.spec().key())) {
+                throw JmsError.ILLEGAL_STATE.exception(
+                        CodedMessage.of(
+                                "UNDO_WITHOUT_SUBSCRIPTION",
+                                "The subscription {0} no longer exists; undelete it or subscribe"
+                                        + " again first",
+                                orphan.spec().key().name()));
+            }
+        }
     }
 
     private void requireCompatibleSuccessor(Subscription deleted) {
@@ -261,6 +319,9 @@ public final class DeletedDestinations {
 
     private void expire() {
         long objects = 0;
+        boolean arePurgesFinal =
+                byId.values().stream().anyMatch(DeletedDestination::isPurge)
+                        && isShortOfSpace.getAsBoolean();
         for (DeletedDestination deleted : List.copyOf(byId.descendingMap().values())) {
             if (deleted.isRestoring()) {
                 continue;
@@ -269,6 +330,8 @@ public final class DeletedDestinations {
                 discardEarly(deleted, "too many objects have been deleted since");
             } else if (isSpaceNeeded && deleted.messages() > 0) {
                 discardEarly(deleted, "the disk needs the space");
+            } else if (arePurgesFinal && deleted.isPurge()) {
+                discardEarly(deleted, "the disk or the group's size limit needs the space");
             } else if (deleted.expiresAtMs() <= store.clock().wallMs()
                     && !isClockSuspect.getAsBoolean()) {
                 discard(deleted);

@@ -1,5 +1,7 @@
 package io.waystation.broker.jms.selector;
 
+import io.waystation.wire.CodedMessage;
+
 import org.jspecify.annotations.Nullable;
 
 import java.util.regex.Pattern;
@@ -17,7 +19,11 @@ record LikeCondition(String identifier, Pattern pattern) {
 
     static LikeCondition of(String identifier, String like, int escape) {
         if (like.length() > CHARS_MAX) {
-            throw SelectorSource.invalid("a LIKE pattern exceeds " + CHARS_MAX + " characters");
+            throw SelectorSource.invalid(
+                    CodedMessage.of(
+                            "SELECTOR_LIKE_TOO_LONG",
+                            "a LIKE pattern exceeds {0} characters",
+                            CHARS_MAX));
         }
         StringBuilder regex = new StringBuilder("(?>");
         int[] characters = like.codePoints().toArray();

@@ -61,7 +61,7 @@ public final class Selector {
                     RequiredKeys.of(source.tokens()));
         } catch (FilterException e) {
             Throwable cause = Objects.requireNonNullElse(e.getCause(), e);
-            throw SelectorSource.invalid(
+            throw SelectorSource.malformed(
                     String.valueOf(cause.getMessage()).lines().findFirst().orElse(""));
         }
     }
@@ -70,7 +70,7 @@ public final class Selector {
     public static Selector of(JmsFields request, FeatureGate gate) {
         String text = request.get(JmsField.SELECTOR, "");
         if (text.startsWith(CONVERTING)) {
-            throw SelectorSource.invalid(": is not supported");
+            throw SelectorSource.unsupported(":");
         }
         boolean converts =
                 request.is(JmsField.CONVERT_STRINGS) && !text.isBlank() && gate.isOpenForLevel7();

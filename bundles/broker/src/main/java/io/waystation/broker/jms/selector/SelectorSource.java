@@ -40,7 +40,11 @@ final class SelectorSource {
 
     SelectorSource(String text) {
         if (text.length() > JmsProtocol.SELECTOR_CHARS_MAX) {
-            throw invalid("it exceeds " + JmsProtocol.SELECTOR_CHARS_MAX + " characters");
+            throw invalid(
+                    CodedMessage.of(
+                            "SELECTOR_TOO_LONG",
+                            "it exceeds {0} characters",
+                            JmsProtocol.SELECTOR_CHARS_MAX));
         }
         this.text = text;
         tokens = TOKEN.matcher(text).results().toList();
@@ -54,23 +58,35 @@ final class SelectorSource {
                 case ")" -> depth--;
                 case "+", "-", "*", "/", "%", "=", "<", ">", "NOT", "IS" -> operators++;
                 case "LIKE" -> replaceLike(i);
-                case "XPATH", "XQUERY", "--", "/*", ":" ->
-                        throw invalid(token(i) + " is not supported");
+                case "XPATH", "XQUERY", "--", "/*", ":" -> throw unsupported(token(i));
                 default -> {}
             }
             if (depth > DEPTH_MAX || operators > OPERATORS_MAX) {
                 throw invalid(
-                        "it exceeds %d levels of parentheses or %d operators"
-                                .formatted(DEPTH_MAX, OPERATORS_MAX));
+                        CodedMessage.of(
+                                "SELECTOR_TOO_COMPLEX",
+                                "it exceeds {0} levels of parentheses or {1} operators",
+                                DEPTH_MAX,
+                                OPERATORS_MAX));
             }
         }
         rewritten.append(text, copiedUpTo, text.length()).append(negations.atEnd());
     }
 
-    static WireException invalid(String reason) {
+    static WireException invalid(CodedMessage reason) {
         return JmsError.INVALID_SELECTOR.exception(
                 CodedMessage.of("JMS_SELECTOR", "Invalid message selector: {0}", reason)
                         .at("selector"));
+    }
+
+    static WireException unsupported(String token) {
+        return invalid(CodedMessage.of("SELECTOR_UNSUPPORTED", "{0} is not supported", token));
+    }
+
+    /** Refuses a selector that the parser rejects. Only the English wording quotes the parser. */
+    static WireException malformed(String parserMessage) {
+        CodedMessage summary = CodedMessage.of("SELECTOR_SYNTAX", "it has a syntax error");
+        return invalid(new CodedMessage(parserMessage, summary.codes()));
     }
 
     List<String> tokens() {
@@ -104,7 +120,9 @@ final class SelectorSource {
         int escape = LikeCondition.NO_ESCAPE;
         if (hasEscape) {
             if (literal(index + 3).length() != 1) {
-                throw invalid("ESCAPE requires exactly one character");
+                throw invalid(
+                        CodedMessage.of(
+                                "SELECTOR_ESCAPE", "ESCAPE requires exactly one character"));
             }
             escape = literal(index + 3).charAt(0);
         }
@@ -123,7 +141,8 @@ final class SelectorSource {
         if (token.isEmpty()
                 || !Character.isJavaIdentifierStart(token.charAt(0))
                 || token.matches("(?i)NULL|TRUE|FALSE|NOT|AND|OR|BETWEEN|LIKE|IN|IS|ESCAPE")) {
-            throw invalid("LIKE must follow an identifier");
+            throw invalid(
+                    CodedMessage.of("SELECTOR_LIKE_OPERAND", "LIKE must follow an identifier"));
         }
         return token;
     }
@@ -131,7 +150,9 @@ final class SelectorSource {
     private String literal(int index) {
         String token = token(index);
         if (token.length() < 2 || !token.startsWith("'")) {
-            throw invalid("LIKE and ESCAPE require a string literal");
+            throw invalid(
+                    CodedMessage.of(
+                            "SELECTOR_LIKE_LITERAL", "LIKE and ESCAPE require a string literal"));
         }
         return valueOf(token);
     }

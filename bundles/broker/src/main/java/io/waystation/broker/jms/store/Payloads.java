@@ -70,10 +70,6 @@ public final class Payloads {
         liveBytes = total == null ? 0 : total.number();
     }
 
-    public boolean isDiskFull() {
-        return log.isDiskFullFor(0);
-    }
-
     /**
      * Checks that the disk has room for new payloads.
      *
@@ -214,7 +210,7 @@ public final class Payloads {
      * Returns whether giving up payloads could relieve the disk noticeably, or is the last resort.
      */
     public boolean isWorthReleasing() {
-        return liveBytes >= log.bytesOnDisk() / NOTICEABLE_DIVISOR || isDiskFull();
+        return liveBytes >= log.bytesOnDisk() / NOTICEABLE_DIVISOR || log.isDiskFullFor(0);
     }
 
     private long append(byte[] payload) {

@@ -109,10 +109,10 @@ final class SelectorTest {
                         "(".repeat(65) + "b" + ")".repeat(65),
                         "NOT ".repeat(2_000) + "b",
                         "b".repeat(9_000))) {
-            assertEquals(
-                    JmsError.INVALID_SELECTOR.code(),
-                    assertThrows(WireException.class, () -> Selector.parse(text), text)
-                            .responseCode());
+            WireException error =
+                    assertThrows(WireException.class, () -> Selector.parse(text), text);
+            assertEquals(JmsError.INVALID_SELECTOR.code(), error.responseCode());
+            assertTrue(error.codedMessage().codes().contains(":SELECTOR_"), "the cause has a code");
         }
     }
 }

@@ -13,6 +13,7 @@ import io.waystation.management.recovery.site.SiteChanges;
 import io.waystation.management.recovery.site.SiteDifference;
 import io.waystation.management.recovery.site.SiteOverview;
 import io.waystation.management.recovery.site.Sites;
+import io.waystation.spi.text.Text;
 
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -44,7 +45,7 @@ public record DisasterCheck(
             differences.forEach(each -> findings.add(finding(each)));
             areAlike = differences.isEmpty();
         } catch (ManagementException e) {
-            findings.add(Kind.SITES_UNKNOWN.of("", List.of(e.getMessage())));
+            findings.add(Kind.SITES_UNKNOWN.of("", List.of(Text.of(e))));
         }
         BackupState backup = BackupState.UNKNOWN;
         try {
@@ -59,7 +60,7 @@ public record DisasterCheck(
             backup = knowsGroups ? check.state() : BackupState.UNKNOWN;
             findings.addAll(check.findings());
         } catch (ManagementException e) {
-            findings.add(Kind.BACKUPS_UNKNOWN.of("", List.of(e.getMessage())));
+            findings.add(Kind.BACKUPS_UNKNOWN.of("", List.of(Text.of(e))));
         }
         SecretView secrets = shared.view();
         if (!secrets.keyId().isEmpty()

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
  * @param message the finding and its remedy, in English
  */
 public record Finding(
-        Kind kind, Severity severity, String group, List<String> subjects, String message) {
+        Kind kind, Severity severity, String group, List<Text> subjects, String message) {
 
     /** Starts the code of a finding that another message quotes. */
     public static final String CODE_PREFIX = "FINDING_";
@@ -30,7 +30,7 @@ public record Finding(
                         CODE_PREFIX + kind,
                         kind.pattern.replace("''", "'"),
                         group,
-                        String.join(", ", subjects));
+                        Text.join(", ", subjects));
         return message.equals(summary.toString()) ? summary : Text.plain(message);
     }
 
@@ -257,13 +257,14 @@ public record Finding(
             return name().startsWith("CLIENTS_");
         }
 
-        Finding of(String group, List<String> subjects) {
+        /** Returns a finding of this kind. A subject is a name, or a {@link Text}. */
+        Finding of(String group, List<?> subjects) {
             return new Finding(
                     this,
                     severity,
                     group,
-                    subjects,
-                    MessageFormat.format(pattern, group, String.join(", ", subjects)));
+                    subjects.stream().map(Text::valueOf).toList(),
+                    MessageFormat.format(pattern, group, Text.join(", ", subjects).toString()));
         }
 
         /**

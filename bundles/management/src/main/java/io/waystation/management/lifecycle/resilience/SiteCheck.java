@@ -5,6 +5,7 @@ import io.waystation.management.lifecycle.resilience.Finding.Kind;
 import io.waystation.management.lifecycle.resilience.ResilienceReport.SiteLoss;
 import io.waystation.management.recovery.site.SiteOverview;
 import io.waystation.management.recovery.site.Sites;
+import io.waystation.spi.text.Text;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -22,7 +23,7 @@ record SiteCheck(
         SiteOverview overview,
         List<Sites.Link> links,
         List<Sites.SiteNode> nodes,
-        List<String> gaps) {
+        List<Text> gaps) {
     private static final String WITNESS = "witness";
 
     /** Returns the worst outcome among the broker groups. */

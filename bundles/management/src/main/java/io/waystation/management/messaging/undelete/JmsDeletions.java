@@ -3,6 +3,7 @@ package io.waystation.management.messaging.undelete;
 import io.waystation.internal.call.DeletedObject;
 import io.waystation.management.messaging.jms.Attributes;
 import io.waystation.management.messaging.jms.JmsCalls;
+import io.waystation.spi.text.Text;
 import io.waystation.wire.jms.JmsAddress;
 import io.waystation.wire.jms.JmsCommand;
 import io.waystation.wire.jms.JmsField;
@@ -54,7 +55,7 @@ record JmsDeletions(JmsCalls broker) implements DeletionSource {
                 attributes.flag("nameInUse"),
                 List.of(),
                 attributes.text("rocketmqTopic"),
-                "",
+                Text.EMPTY,
                 attributes.flag("purge"));
     }
 }

@@ -102,9 +102,9 @@ record ChangeRunner(LocalSite local, SiteExchange exchange) {
     }
 
     /** Sends the settings to the other site, and returns its name if that fails. */
-    String unconfirmed() {
+    Text unconfirmed() {
         SiteLedger ledger = exchange.exchange().ledger();
-        return ledger.has(Entry.UNCONFIRMED) ? "site " + ledger.otherSite() : "";
+        return ledger.has(Entry.UNCONFIRMED) ? SiteOverview.named(ledger.otherSite()) : Text.EMPTY;
     }
 
     void stopWitness(String address) {

@@ -143,7 +143,10 @@ public final class FormerCopies {
             if (e instanceof InterruptedException) {
                 Thread.currentThread().interrupt();
             }
-            String cause = e.getCause() == null ? "no confirmation" : e.getCause().getMessage();
+            Text cause =
+                    e.getCause() == null
+                            ? Text.of("PROMOTION_UNCONFIRMED", "no confirmation")
+                            : Text.of(e.getCause());
             throw Reason.FAILED
                     .because(
                             "PROMOTION_IN_DOUBT",

@@ -72,7 +72,7 @@ public record LocalSite(
      * @param console the URL of its console; null if it has none
      */
     record NodeState(
-            String address, long revision, List<String> problems, @Nullable String console) {}
+            String address, long revision, List<Text> problems, @Nullable String console) {}
 
     /** Lets the other nodes of this site ask for this node's state, and make it catch up. */
     public static void serve(
@@ -215,8 +215,7 @@ public record LocalSite(
         Map<String, String> addresses = new TreeMap<>();
         Map<String, String> consoles = new TreeMap<>();
         List<String> lagging = new ArrayList<>();
-        List<String> problems =
-                new ArrayList<>(ledger.texts(SiteLedger.Entry.GROUP_PROBLEMS).values());
+        List<Text> problems = new ArrayList<>(ledger.groupProblems().values());
         for (String node : nodes()) {
             Optional<NodeState> state = state(node, configuration.revision());
             if (state.filter(each -> each.revision >= configuration.revision()).isEmpty()) {
@@ -229,15 +228,24 @@ public record LocalSite(
                 }
                 each.problems.forEach(text ->
                         problems.add(
-                                "Node %s of site %s: %s".formatted(node, ledger.site(), text)));
+                                Text.of(
+                                        "SITE_NODE_PROBLEM",
+                                        "Node {0} of site {1}: {2}",
+                                        node,
+                                        ledger.site(),
+                                        text)));
             });
         }
         String issuers = issuers();
         if (issuers.length() > ISSUERS_CHARS_MAX) {
             issuers = "";
             problems.add(
-                    "The TLS certificates of site %s have too many issuers to share with the other site. Add the issuer's certificate to each node's tls.certificate"
-                            .formatted(ledger.site()));
+                    Text.of(
+                            "SITE_TOO_MANY_ISSUERS",
+                            "The TLS certificates of site {0} have too many issuers to share with"
+                                    + " the other site. Add the issuer's certificate to each node's"
+                                    + " tls.certificate",
+                            ledger.site()));
         }
         Topology topology = topology();
         return new SiteReport(

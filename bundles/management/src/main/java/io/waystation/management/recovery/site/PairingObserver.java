@@ -51,7 +51,7 @@ record PairingObserver(LocalSite local) {
                                 Kind.JOIN,
                                 mirror,
                                 Status.BLOCKED,
-                                Text.plain(String.join(". ", own.problems()))));
+                                Text.join(". ", own.problems())));
         steps.add(new Step(Kind.CONNECT, mirror, Status.WAITING, Text.EMPTY));
         List<String> groups = ledger.configuration().groups();
         for (String group : groups.isEmpty() ? own.groups() : groups) {
@@ -108,14 +108,13 @@ record PairingObserver(LocalSite local) {
 
     private Step connection(SiteExchange.View view) {
         String other = view.ledger().otherSite();
-        List<String> problems =
+        List<Text> problems =
                 Stream.concat(Stream.of(view.own()), view.other().stream())
                         .flatMap(site -> site.problems().stream())
-                        .filter(problem -> problem.startsWith("Node "))
+                        .filter(problem -> problem.toString().startsWith("Node "))
                         .toList();
         if (!problems.isEmpty()) {
-            return new Step(
-                    Kind.CONNECT, other, Status.BLOCKED, Text.plain(String.join(". ", problems)));
+            return new Step(Kind.CONNECT, other, Status.BLOCKED, Text.join(". ", problems));
         }
         List<DisasterRecovery.SiteNode> nodes = local.linkNodes(other);
         List<String> silent =
@@ -132,7 +131,9 @@ record PairingObserver(LocalSite local) {
                             "PAIRING_NO_RESPONSE",
                             "No response yet from {0}. Check the addresses, and the network to"
                                     + " dr.port",
-                            silent.isEmpty() ? "site " + other : String.join(", ", silent)));
+                            silent.isEmpty()
+                                    ? SiteOverview.named(other)
+                                    : String.join(", ", silent)));
         }
         return new Step(Kind.CONNECT, other, Status.DONE, Text.EMPTY);
     }
@@ -186,16 +187,20 @@ record PairingObserver(LocalSite local) {
 
     private static Text detail(DisasterRecovery.LinkState link) {
         SeedingProgress seeding = link.seeding();
+        long doneBytes = seeding.reusedBytes() + seeding.transferredBytes();
         Text state =
-                link.state().equals("seeding") && seeding.totalBytes() > 0
-                        ? Text.of(
-                                "PAIRING_SEEDING",
-                                "seeding, {0} of {1} bytes",
-                                seeding.reusedBytes() + seeding.transferredBytes(),
-                                seeding.totalBytes())
-                        : link.state().equals("mirroring")
-                                ? Text.of("PAIRING_MIRRORING", "mirroring")
-                                : Text.plain(link.state());
+                switch (link.state()) {
+                    case "seeding" ->
+                            Text.of(
+                                    "PAIRING_SEEDING_PERCENT",
+                                    "seeding, {0}% done",
+                                    100 * doneBytes / Math.max(1, seeding.totalBytes()));
+                    case "mirroring" -> Text.of("PAIRING_MIRRORING", "mirroring");
+                    case "blocked" -> Text.of("PAIRING_BLOCKED", "blocked");
+                    case "disconnected" -> Text.of("PAIRING_DISCONNECTED", "disconnected");
+                    case "unlinked" -> Text.of("PAIRING_UNLINKED", "unlinked");
+                    default -> Text.plain(link.state());
+                };
         return link.detail().isEmpty() ? state : Text.concat(state, ": ", link.detail());
     }
 

@@ -6,6 +6,7 @@ import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.core.merge.SiteJson;
 import io.waystation.management.recovery.site.SiteLedger.Entry;
 import io.waystation.spi.WaystationException;
+import io.waystation.spi.text.Text;
 
 import java.util.Map;
 import java.util.Optional;
@@ -114,22 +115,19 @@ public final class SiteAgent implements SiteMessageHandler {
                 || haveUnappliedLink(view)) {
             return;
         }
-        Map<String, String> problems = new TreeMap<>();
+        Map<String, Text> problems = new TreeMap<>();
         for (String group : SiteGaps.lacking(view.ledger().configuration(), own, other)) {
             try {
                 if (!own.deletedGroups().contains(group)) {
                     createGroup.accept(group);
                 }
             } catch (ManagementException e) {
-                problems.put(
-                        group, SiteGaps.notCreated(own.site(), group, e.getMessage()).toString());
+                problems.put(group, SiteGaps.notCreated(own.site(), group, Text.of(e)));
             }
         }
         SiteLedger _ =
                 local.updateIfNeeded(site ->
-                        site.configuration().isPaired()
-                                ? site.withTexts(Entry.GROUP_PROBLEMS, problems)
-                                : site);
+                        site.configuration().isPaired() ? site.withGroupProblems(problems) : site);
     }
 
     /** Returns whether a running node has not applied the configuration yet. */

@@ -85,7 +85,7 @@ public final class SiteChanges {
             action = "SEE_SITES",
             summary =
                     "Lists the nodes, groups and settings that have not followed at the other site")
-    public List<String> gaps() {
+    public List<Text> gaps() {
         return context.read(
                 Sites.SEE_SITES,
                 () ->
@@ -174,7 +174,7 @@ public final class SiteChanges {
                             plan,
                             change.isPresent() || local.ledger().change().isDone()
                                     ? runner.readOverview().waitingFor()
-                                    : Text.plain(runner.unconfirmed()),
+                                    : runner.unconfirmed(),
                             needsToken ? SiteToken.of(local, local.ledger()).encode() : "");
                 });
     }

@@ -11,6 +11,7 @@ import io.waystation.management.core.rpc.NodeCalls;
 import io.waystation.management.core.state.BridgeOutline;
 import io.waystation.management.core.state.LocalSettings;
 import io.waystation.spi.settings.Setting;
+import io.waystation.spi.text.Text;
 
 import java.time.Duration;
 import java.util.List;
@@ -55,8 +56,7 @@ public record SiteComparison(LocalSite local) {
             SiteProfile other = ask(SiteMessage.Kind.COMPARE);
             return profile().differences(other);
         } catch (ManagementException e) {
-            return List.of(
-                    new SiteDifference(SiteDifference.Kind.SITE_NOT_COMPARED, e.getMessage()));
+            return List.of(new SiteDifference(SiteDifference.Kind.SITE_NOT_COMPARED, Text.of(e)));
         }
     }
 

@@ -1,12 +1,18 @@
 package io.waystation.management.recovery.site;
 
+import io.waystation.spi.text.Text;
+
 /**
  * A difference between the sites that clients or operators would notice after a failover.
  * Immutable.
  *
  * @param subject what differs, without secrets
  */
-public record SiteDifference(Kind kind, String subject) {
+public record SiteDifference(Kind kind, Text subject) {
+    SiteDifference(Kind kind, String subject) {
+        this(kind, Text.plain(subject));
+    }
+
     /** The kinds of difference, named as the findings of the cluster check. */
     public enum Kind {
         /** The subject lists each site's TLS modes. */

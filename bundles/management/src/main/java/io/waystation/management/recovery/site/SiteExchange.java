@@ -153,8 +153,8 @@ record SiteExchange(LocalSite local) {
                 receiver);
     }
 
-    private static String inParentheses(@Nullable Throwable cause) {
-        return cause == null ? "" : " (" + cause.getMessage() + ")";
+    private static Text inParentheses(@Nullable Throwable cause) {
+        return cause == null ? Text.EMPTY : Text.concat(" (", Text.of(cause), ")");
     }
 
     /** Returns whether a request failed because the receiver presented an untrusted link key. */

@@ -49,26 +49,26 @@ record SiteGaps(LocalSite local, SiteExchange.View view) {
                     group);
         }
 
-        // The site configuration stores only the wording.
-        String start = notCreated(without.site(), group, "").toString();
+        // An earlier release reports only the wording.
+        String start = notCreated(without.site(), group, Text.EMPTY).toString();
         return without.problems().stream()
-                .filter(problem -> problem.startsWith(start))
-                .map(problem ->
-                        notCreated(without.site(), group, problem.substring(start.length())))
+                .filter(problem -> problem.toString().startsWith(start))
                 .findFirst()
                 .orElse(Text.EMPTY);
     }
 
-    List<String> list() {
-        List<String> gaps = new ArrayList<>(view.own().problems());
+    List<Text> list() {
+        List<Text> gaps = new ArrayList<>(view.own().problems());
         Optional<Text> waitingFor = new SiteExchange(local).waitingFor(view);
         waitingFor.ifPresent(who ->
                 gaps.add(
-                        "A change of the sites is waiting for "
-                                + who
-                                + ". See 'waystation dr settings'"));
+                        Text.of(
+                                "SITE_GAP_CHANGE",
+                                "A change of the sites is waiting for {0}. See 'waystation dr"
+                                        + " settings'",
+                                who)));
         if (view.isRefused()) {
-            gaps.add(view.failure().toString());
+            gaps.add(view.failure());
         }
         addNodes(gaps, view.own());
         view.other()
@@ -84,29 +84,39 @@ record SiteGaps(LocalSite local, SiteExchange.View view) {
         return gaps.stream().distinct().toList();
     }
 
-    private void addNodes(List<String> gaps, SiteReport site) {
+    private void addNodes(List<Text> gaps, SiteReport site) {
         Set<String> ids = new TreeSet<>(site.nodes().keySet());
         ids.addAll(site.lagging());
         List<String> listed =
                 view.ledger().configuration().sites().getOrDefault(site.site(), List.of());
         if (ids.size() != listed.size()) {
             gaps.add(
-                    "Site %s has the nodes %s, but the link lists %s. It follows once all nodes of both sites respond; otherwise correct it with 'waystation dr set nodes=...'"
-                            .formatted(site.site(), ids, listed));
+                    Text.of(
+                            "SITE_GAP_NODES",
+                            "Site {0} has the nodes {1}, but the link lists {2}. It follows once"
+                                    + " all nodes of both sites respond; otherwise correct it with"
+                                    + " 'waystation dr set nodes=...'",
+                            site.site(),
+                            ids,
+                            listed));
         }
     }
 
-    private void addGroups(List<String> gaps, SiteReport without, SiteReport with) {
+    private void addGroups(List<Text> gaps, SiteReport without, SiteReport with) {
         for (String group : lacking(view.ledger().configuration(), without, with)) {
-            String reason = explain(group, without, with).toString();
+            Text reason = explain(group, without, with);
             gaps.add(
                     reason.isEmpty()
-                            ? "Site %s is about to create group %s".formatted(without.site(), group)
+                            ? Text.of(
+                                    "SITE_GAP_GROUP",
+                                    "Site {0} is about to create group {1}",
+                                    without.site(),
+                                    group)
                             : reason);
         }
     }
 
-    private void addSettings(List<String> gaps, SiteReport other) {
+    private void addSettings(List<Text> gaps, SiteReport other) {
         SiteConfiguration own = view.ledger().configuration();
         SiteConfiguration theirs =
                 new SiteConfiguration(0, other.settings(), SiteKeys.NONE, "", Map.of());
@@ -118,18 +128,20 @@ record SiteGaps(LocalSite local, SiteExchange.View view) {
                             : !own.text(key).equals(theirs.text(key));
             if (differs) {
                 gaps.add(
-                        "%s is '%s' at site %s, but '%s' at site %s. Set it with 'waystation dr set'"
-                                .formatted(
-                                        key,
-                                        own.text(key),
-                                        own.site(),
-                                        theirs.text(key),
-                                        other.site()));
+                        Text.of(
+                                "SITE_GAP_SETTING",
+                                "{0} is '{1}' at site {2}, but '{3}' at site {4}. Set it with"
+                                        + " 'waystation dr set'",
+                                key,
+                                own.text(key),
+                                own.site(),
+                                theirs.text(key),
+                                other.site()));
             }
         }
     }
 
-    static Text notCreated(String site, String group, String cause) {
+    static Text notCreated(String site, String group, Text cause) {
         return Text.of(
                 "SITE_GROUP_NOT_CREATED",
                 "Site {0} cannot create group {1}: {2}",

@@ -2,6 +2,7 @@ package io.waystation.management.recovery.site;
 
 import io.waystation.internal.site.SiteConfiguration;
 import io.waystation.management.core.merge.SiteJson;
+import io.waystation.spi.text.Text;
 
 import org.jspecify.annotations.Nullable;
 
@@ -63,6 +64,8 @@ record SiteLedger(SiteConfiguration configuration) {
     private record Stamps(Map<String, Stamp> byKey) {}
 
     private record Texts(Map<String, String> byKey) {}
+
+    private record Problems(Map<String, Text> byKey) {}
 
     String site() {
         return configuration.site();
@@ -138,6 +141,17 @@ record SiteLedger(SiteConfiguration configuration) {
 
     SiteLedger withTexts(Entry entry, Map<String, String> texts) {
         return texts.equals(texts(entry)) ? this : with(entry, new Texts(new TreeMap<>(texts)));
+    }
+
+    /** Returns why this site cannot create some of the other site's groups, by group. */
+    Map<String, Text> groupProblems() {
+        return get(Entry.GROUP_PROBLEMS, Problems.class).map(Problems::byKey).orElse(Map.of());
+    }
+
+    SiteLedger withGroupProblems(Map<String, Text> problems) {
+        return problems.equals(groupProblems())
+                ? this
+                : with(Entry.GROUP_PROBLEMS, new Problems(new TreeMap<>(problems)));
     }
 
     SiteLedger without(Entry entry) {

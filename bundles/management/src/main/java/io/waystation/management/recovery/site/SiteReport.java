@@ -3,6 +3,7 @@ package io.waystation.management.recovery.site;
 import com.fasterxml.jackson.annotation.JsonInclude;
 
 import io.waystation.management.cluster.rules.SiteRules;
+import io.waystation.spi.text.Text;
 
 import org.jspecify.annotations.Nullable;
 
@@ -39,7 +40,7 @@ record SiteReport(
         List<String> groups,
         List<String> deletedGroups,
         String issuers,
-        List<String> problems,
+        List<Text> problems,
         @Nullable Map<String, String> consoles,
         @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable SiteRules dataSettings,
         @JsonInclude(JsonInclude.Include.NON_DEFAULT) int supportedLevel) {}

@@ -45,7 +45,11 @@ final class ClusterHealthTest {
     void aNodeThatRefusesAllClientsIsNotHealthy() {
         Finding closed =
                 new Finding(
-                        Finding.Kind.ACCESS_NOT_CHOSEN, Finding.Severity.WARNING, "", NAMES, "");
+                        Finding.Kind.ACCESS_NOT_CHOSEN,
+                        Finding.Severity.WARNING,
+                        "",
+                        NAMES.stream().map(Text::plain).toList(),
+                        "");
         ResilienceReport report = new ResilienceReport(true, true, true, 3, NAMES, List.of(closed));
         ClusterHealth health = health(group(Replica.State.SLAVE, Replica.State.SLAVE));
         assertEquals(State.CLOSED, health.state(true, Optional.of(report)));

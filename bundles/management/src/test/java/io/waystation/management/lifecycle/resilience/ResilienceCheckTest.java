@@ -10,6 +10,7 @@ import io.waystation.management.lifecycle.resilience.ClusterLayout.Health;
 import io.waystation.management.lifecycle.resilience.ClusterLayout.Member;
 import io.waystation.spi.alarm.ReplicaAlarm;
 import io.waystation.spi.replication.GroupOptions.BelowMinimum;
+import io.waystation.spi.text.Text;
 
 import org.junit.jupiter.api.Test;
 
@@ -98,9 +99,9 @@ class ResilienceCheckTest {
         List<ReplicaAlarm> kept = List.of(new ReplicaAlarm("QUARANTINE", "", 1, "Kept."));
 
         assertEquals(
-                List.of(List.of("QUARANTINE", "n1", "n2")),
+                List.of("[QUARANTINE, n1, n2]"),
                 AlarmFindings.of(Map.of("n1", kept, "n2", kept), Map.of()).stream()
-                        .map(Finding::subjects)
+                        .map(finding -> finding.subjects().toString())
                         .toList());
     }
 
@@ -192,7 +193,7 @@ class ResilienceCheckTest {
         ResilienceReport report =
                 new ResilienceCheck(layout("aaa", "123", "123")).report(List.of(), alarms);
         Finding first = report.findings().getFirst();
-        assertEquals(List.of(kind, "n2"), first.subjects());
+        assertEquals(List.of(Text.plain(kind), Text.plain("n2")), first.subjects());
         assertEquals(first.severity() != Finding.Severity.ERROR, report.passed());
         return first.severity().name();
     }

@@ -12,6 +12,7 @@ import io.waystation.management.lifecycle.resilience.ResilienceReport;
 import io.waystation.management.lifecycle.resilience.ResilienceReport.BackupState;
 import io.waystation.management.lifecycle.resilience.ResilienceReport.SiteLoss;
 import io.waystation.management.monitoring.alert.AlarmCatalog;
+import io.waystation.webapp.ui.ErrorMessages;
 import io.waystation.webapp.ui.Status;
 
 import java.util.ArrayList;
@@ -59,7 +60,8 @@ final class ReportView extends Details {
     }
 
     private String subjects(Finding finding) {
-        List<String> subjects = new ArrayList<>(finding.subjects());
+        List<String> subjects =
+                new ArrayList<>(finding.subjects().stream().map(ErrorMessages::translate).toList());
         if (finding.kind() == Finding.Kind.ALARM || finding.kind() == Finding.Kind.ADVISORY_ALARM) {
             subjects.set(0, AlarmCatalog.named(subjects.getFirst()).in(getLocale()).title());
         }

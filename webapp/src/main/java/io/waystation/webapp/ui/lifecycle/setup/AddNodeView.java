@@ -19,7 +19,9 @@ import io.waystation.management.lifecycle.resilience.Resilience;
 import io.waystation.management.lifecycle.setup.JoinTokens;
 import io.waystation.management.lifecycle.setup.NodeSetup;
 import io.waystation.management.service.Operator;
+import io.waystation.spi.text.Text;
 import io.waystation.webapp.ui.ConsoleView;
+import io.waystation.webapp.ui.ErrorMessages;
 import io.waystation.webapp.ui.LiveView;
 import io.waystation.webapp.ui.MainLayout;
 import io.waystation.webapp.ui.Panel;
@@ -150,7 +152,7 @@ public final class AddNodeView extends LiveView<AddNodeView.Data> {
                             getTranslation(
                                     "resilience.finding." + finding.kind(),
                                     finding.group(),
-                                    String.join(", ", finding.subjects()))));
+                                    ErrorMessages.translate(Text.join(", ", finding.subjects())))));
         }
     }
 }

@@ -31,7 +31,11 @@ record DestinationDialogs(ConsoleView view) {
 
     void create(DestinationKind kind) {
         TextField name = Inputs.text(view, "name");
-        new Form(view, view.getTranslation("jms." + kind))
+        String title =
+                kind == DestinationKind.QUEUE
+                        ? "button.jms-create-queue"
+                        : "button.jms-create-topic";
+        new Form(view, view.getTranslation(title))
                 .with(name)
                 .open(
                         "button.save",
@@ -153,7 +157,7 @@ record DestinationDialogs(ConsoleView view) {
     void move(JmsDestination queue) {
         TextField target = Inputs.text(view, "target");
         transfer(
-                new Form(view, queue.name()).require(target),
+                new Form(view, view.getTranslation("jms.moveTitle", queue.name())).require(target),
                 "button.jms-move",
                 queue,
                 (jms, selector) ->

@@ -21,7 +21,7 @@ record RetryDialogs(ConsoleView view) {
         TextField selector = Inputs.text(view, "selector");
         selector.setHelperText(
                 view.getTranslation("jms.transferHelp", queue.depth() - queue.delivering()));
-        new Form(view, queue.name())
+        new Form(view, view.getTranslation("jms.retryTitle", queue.name()))
                 .with(selector)
                 .open(
                         "button.jms-retry",
@@ -30,7 +30,7 @@ record RetryDialogs(ConsoleView view) {
 
     /** Retries the dead letters that came from a destination. */
     void retryInto(JmsDestination origin) {
-        new Form(view, origin.name())
+        new Form(view, view.getTranslation("jms.retryIntoTitle", origin.name()))
                 .with(new Paragraph(view.getTranslation("jms.retryHelp", origin.name())))
                 .open(
                         "button.jms-retry",

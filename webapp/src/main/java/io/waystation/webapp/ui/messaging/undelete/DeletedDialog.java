@@ -5,9 +5,11 @@ import com.vaadin.flow.component.checkbox.Checkbox;
 import io.waystation.internal.call.DeletedObject;
 import io.waystation.internal.call.DeletedObject.Kind;
 import io.waystation.management.messaging.undelete.DeletedObjects;
+import io.waystation.spi.text.Text;
 import io.waystation.webapp.ui.ConsoleView;
 import io.waystation.webapp.ui.DataGrid;
 import io.waystation.webapp.ui.DetailView;
+import io.waystation.webapp.ui.ErrorMessages;
 import io.waystation.webapp.ui.Form;
 import io.waystation.webapp.ui.RowActions;
 import io.waystation.webapp.ui.Rows;
@@ -119,9 +121,13 @@ public final class DeletedDialog {
                             ? "undelete.purged"
                             : deleted.nameInUse() ? "undelete.nameInUse" : "undelete.nameFree");
         }
-        return deleted.problem().isEmpty()
-                ? view.getTranslation("undelete.restoring")
-                : view.getTranslation("undelete.delayed", deleted.problem());
+        Text problem = deleted.problem();
+        if (problem.isEmpty()) {
+            return view.getTranslation("undelete.restoring");
+        }
+        return problem.isPlain()
+                ? view.getTranslation("undelete.retrying") + ErrorMessages.aside(problem.toString())
+                : view.getTranslation("undelete.delayed", ErrorMessages.translate(problem));
     }
 
     private void confirm(DeletedObject deleted) {
@@ -144,7 +150,9 @@ public final class DeletedDialog {
         }
         view.confirm(
                 "undelete",
-                view.getTranslation("undelete.confirm", deleted.name()),
+                view.getTranslation(
+                        deleted.purge() ? "undelete.confirmPurge" : "undelete.confirm",
+                        deleted.name()),
                 effect.toString(),
                 () -> undelete(deleted));
     }

@@ -31,7 +31,8 @@ final class DifferencesPanel extends Div {
         differences.stream()
                 .filter(each -> each.kind() != Kind.SITE_NOT_COMPARED)
                 .map(each ->
-                        getTranslation("resilience.finding." + each.kind(), "", each.subject()))
+                        getTranslation(
+                                "resilience.finding." + each.kind(), "", each.subject().toString()))
                 .forEach(text -> list.add(new ListItem(text)));
         confirmCa.setVisible(
                 mayConfirm

@@ -277,9 +277,11 @@ public final class NodeSites implements SiteConfigurations, NodeAlarmSource {
     @Override
     public List<ReplicaAlarm> alarms() {
         List<ReplicaAlarm> alarms = new ArrayList<>();
-        List<String> problems = status().problems();
+        List<Text> problems = status().problems();
         if (!problems.isEmpty()) {
-            alarms.add(new ReplicaAlarm("DR_CONFIGURATION", "", 0, String.join(". ", problems)));
+            alarms.add(
+                    new ReplicaAlarm(
+                            "DR_CONFIGURATION", "", 0, Text.join(". ", problems).toString()));
         }
         // The alarms for the node's certificates cover a key store.
         SiteInForce.State state = local.state();

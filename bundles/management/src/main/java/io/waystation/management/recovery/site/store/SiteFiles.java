@@ -5,6 +5,7 @@ import io.waystation.internal.site.SiteKeys;
 import io.waystation.internal.tls.NodeTls;
 import io.waystation.internal.tls.TlsFiles;
 import io.waystation.spi.WaystationException;
+import io.waystation.spi.text.Text;
 
 import org.jspecify.annotations.Nullable;
 
@@ -37,7 +38,7 @@ final class SiteFiles {
     private final NodeTls tls;
     private final TlsFiles keyStore;
     private @Nullable Supplier<TlsFiles.Content> watched;
-    private String keyProblem = "";
+    private Text keyProblem = Text.EMPTY;
 
     SiteFiles(Map<String, ?> node, Path home, NodeTls tls) {
         this.tls = tls;
@@ -59,16 +60,16 @@ final class SiteFiles {
         if (watched == null && isLinked(settings)) {
             try {
                 watched = tls.watch(KEY_STORE, keyStore);
-                keyProblem = "";
+                keyProblem = Text.EMPTY;
             } catch (WaystationException e) {
-                keyProblem = String.valueOf(e.getMessage());
+                keyProblem = Text.of(e);
             }
         }
         return watched == null ? settings : settings.withKeys(SiteKeys.of(watched.get()));
     }
 
     /** Returns why the key store could not be read, or an empty string. */
-    String keyProblem() {
+    Text keyProblem() {
         return keyProblem;
     }
 

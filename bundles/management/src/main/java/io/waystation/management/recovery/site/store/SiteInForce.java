@@ -5,6 +5,7 @@ import io.waystation.management.ManagementException;
 import io.waystation.spi.WaystationException;
 import io.waystation.spi.cluster.ClusterFeatures;
 import io.waystation.spi.cluster.ClusterId;
+import io.waystation.spi.text.Text;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -32,8 +33,8 @@ final class SiteInForce {
 
     // The following fields are guarded by this object's monitor.
     private SiteConfiguration files;
-    private String rejected = "";
-    private String writeProblem = "";
+    private Text rejected = Text.EMPTY;
+    private Text writeProblem = Text.EMPTY;
 
     /** Null while this node does not know its site's configuration. */
     private @Nullable SiteCopy copy;
@@ -47,7 +48,7 @@ final class SiteInForce {
     record State(
             SiteConfiguration inForce,
             long durableRevision,
-            List<String> problems,
+            List<Text> problems,
             boolean hasStoredKey) {}
 
     /**
@@ -226,9 +227,13 @@ final class SiteInForce {
             if (valid.shared() != null || (isChangeable() && !isStandalone)) {
                 disk.write(valid);
             }
-            writeProblem = "";
+            writeProblem = Text.EMPTY;
         } catch (ManagementException e) {
-            writeProblem = e.getMessage() + ". A restart would lose the site configuration";
+            writeProblem =
+                    Text.of(
+                            "SITE_NOT_STORED",
+                            "{0}. A restart would lose the site configuration",
+                            Text.of(e));
             durableRevision = Math.min(durableRevision, state.durableRevision);
         }
         publish(inForce, durableRevision);
@@ -248,16 +253,20 @@ final class SiteInForce {
                     : next;
         } catch (WaystationException e) {
             rejected =
-                    "The change of %s in the settings file is not in force: %s. Use 'waystation dr set'"
-                            .formatted(String.join(", ", next.pending()), e.getMessage());
+                    Text.of(
+                            "SITE_FILE_CHANGE_REJECTED",
+                            "The change of {0} in the settings file is not in force: {1}. Use"
+                                    + " 'waystation dr set'",
+                            String.join(", ", next.pending()),
+                            Text.of(e));
             return next.withoutPending(next.pending());
         }
     }
 
     private synchronized void publish(SiteConfiguration inForce, long durableRevision) {
         boolean lacksKey = SiteFiles.isLinked(inForce) && inForce.keys().isEmpty();
-        List<String> problems =
-                Stream.of(rejected, writeProblem, lacksKey ? keyProblem() : "", damage())
+        List<Text> problems =
+                Stream.of(rejected, writeProblem, lacksKey ? keyProblem() : Text.EMPTY, damage())
                         .filter(problem -> !problem.isEmpty())
                         .toList();
         problems.stream()
@@ -270,9 +279,11 @@ final class SiteInForce {
         state = new State(inForce, durableRevision, problems, hasStoredKey);
     }
 
-    private synchronized String keyProblem() {
+    private synchronized Text keyProblem() {
         return disk.isLocked()
-                ? "The DR link's key cannot be decrypted; see 'waystation secrets status'"
+                ? Text.of(
+                        "SITE_KEY_LOCKED",
+                        "The DR link's key cannot be decrypted; see 'waystation secrets status'")
                 : source.keyProblem();
     }
 
@@ -288,15 +299,22 @@ final class SiteInForce {
         }
     }
 
-    private synchronized String damage() {
+    private synchronized Text damage() {
         if (copy != null || disk.damage().isEmpty()) {
-            return "";
+            return Text.EMPTY;
         }
-        return "This node serves no clients, because its site configuration is damaged: %s. %s"
-                .formatted(
-                        String.join(" and ", disk.damage()),
-                        isStandalone
-                                ? "Restore a backup, or delete the files, restart and pair again"
-                                : "It is fetched again once the controller has a leader");
+        Text remedy =
+                isStandalone
+                        ? Text.of(
+                                "SITE_DAMAGE_RESTORE",
+                                "Restore a backup, or delete the files, restart and pair again")
+                        : Text.of(
+                                "SITE_DAMAGE_REFETCH",
+                                "It is fetched again once the controller has a leader");
+        return Text.of(
+                "SITE_CONFIGURATION_DAMAGED",
+                "This node serves no clients, because its site configuration is damaged: {0}. {1}",
+                String.join(", ", disk.damage()),
+                remedy);
     }
 }

@@ -2,6 +2,7 @@ package io.waystation.management.recovery.site.store;
 
 import io.waystation.internal.site.SiteConfiguration;
 import io.waystation.internal.site.SiteConfigurations;
+import io.waystation.spi.text.Text;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -53,7 +54,7 @@ final class SiteListeners {
                 .reduce(revision, Math::min);
     }
 
-    List<String> problems() {
+    List<Text> problems() {
         return listeners.stream().map(each -> each.problem).filter(p -> !p.isEmpty()).toList();
     }
 
@@ -62,7 +63,7 @@ final class SiteListeners {
         private final Consumer<SiteConfiguration> consumer;
         private final ReentrantLock lock = new ReentrantLock();
         private volatile @Nullable SiteConfiguration applied;
-        private volatile String problem = "";
+        private volatile Text problem = Text.EMPTY;
 
         Listener(String name, Consumer<SiteConfiguration> consumer) {
             this.name = name;
@@ -80,11 +81,15 @@ final class SiteListeners {
                 if (listeners.contains(this) && (!next.equals(applied) || hasFailed())) {
                     consumer.accept(next);
                     applied = next;
-                    problem = "";
+                    problem = Text.EMPTY;
                 }
             } catch (RuntimeException e) {
-                String text =
-                        "Cannot apply the site configuration to " + name + ": " + e.getMessage();
+                Text text =
+                        Text.of(
+                                "SITE_NOT_APPLIED",
+                                "Cannot apply the site configuration to {0}: {1}",
+                                name,
+                                Text.of(e));
                 if (!text.equals(problem)) {
                     LOG.error("{}", text);
                     LOG.debug("The listener failed", e);
