@@ -52,9 +52,7 @@ final class OverheadRun {
     }
 
     private void measure() throws Exception {
-        Target target =
-                new Target(
-                        server.nameServer(), null, false, 32, new Target.JmsOptions(1, 1, 0, ""));
+        Target target = new Target(server.nameServer(), null, false, 32, Target.JmsOptions.NONE);
         try (WaystationDriver client = new WaystationDriver(target)) {
             SendLoad load = new SendLoad(() -> client.sender("T-overhead"));
             load.run(Mode.SYNC_16, duration.multipliedBy(WARM_UP_PERIODS));

@@ -37,12 +37,16 @@ enum Client {
                 : "";
     }
 
+    boolean hasQueues() {
+        return this == JMS || this == OPENWIRE || this == AMQP;
+    }
+
     boolean supports(Mode mode) {
-        boolean isJms = this == JMS || this == OPENWIRE || this == AMQP;
+        boolean isJms = hasQueues();
         return switch (mode) {
             case SYNC_1, SYNC_16, SYNC_64, IDLE -> true;
             case PIPELINED, PIPELINED_4096 -> this != OPENWIRE;
-            case BATCH_10, BATCH_32 -> this == ROCKETMQ || isJms;
+            case BATCH_10, BATCH_32, BATCH_100 -> this == ROCKETMQ || isJms;
             case CONSUME, LATENCY -> this != GRPC && !isJms;
             case POP -> this != OPENMESSAGING && !isJms;
             case RECEIVE_1,
@@ -53,9 +57,16 @@ enum Client {
                     AUTO_1,
                     AUTO_8,
                     AUTO_RECEIVE,
+                    CLIENT_ACK,
+                    SELECTORS,
+                    FORWARDERS,
+                    TOPIC_20,
+                    NON_PERSISTENT,
+                    CONNECT_EACH,
+                    REQUEST_REPLY,
                     LISTENERS ->
                     isJms;
-            case SUBSCRIBERS, NON_PERSISTENT, REPLY -> this == JMS;
+            case SUBSCRIBERS, REPLY -> this == JMS;
         };
     }
 

@@ -1,5 +1,6 @@
 package io.waystation.benchmark.compare;
 
+import io.waystation.benchmark.load.Bodies;
 import io.waystation.benchmark.load.Driver;
 import io.waystation.benchmark.load.Mode;
 import io.waystation.benchmark.load.Outcome;
@@ -53,7 +54,9 @@ final class Side implements AutoCloseable {
                             options.connections,
                             options.listeners,
                             options.depth,
-                            options.urlOptions);
+                            options.urlOptions,
+                            new Bodies(options.bodyBytes),
+                            name -> options.client + "_" + options.bodyBytes + "_" + name);
             Layout layout = options.layout;
             driver =
                     options.client.connect(

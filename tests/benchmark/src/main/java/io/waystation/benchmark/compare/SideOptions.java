@@ -1,6 +1,7 @@
 package io.waystation.benchmark.compare;
 
 import io.waystation.benchmark.load.Mode;
+import io.waystation.benchmark.load.SendLoad;
 import io.waystation.benchmark.load.Workload;
 import io.waystation.benchmark.servers.Layout;
 
@@ -11,9 +12,11 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /** The command-line options of one side: its servers, its client and its profile. */
 @Command(sortOptions = false, showDefaultValues = true)
@@ -23,8 +26,11 @@ final class SideOptions {
     @Option(names = "--client", description = "${COMPLETION-CANDIDATES}.")
     Client client = Client.ROCKETMQ;
 
-    @Option(names = "--connections", description = "Connections of the 8 sessions in DUPS_OK.")
+    @Option(names = "--connections", description = "Of the 8 sessions in DUPS_OK and AUTO_8.")
     int connections = 1;
+
+    @Option(names = "--body-bytes", description = "Body size with a queue client, 1 to 1048576.")
+    int bodyBytes = SendLoad.BODY_BYTES;
 
     @Option(names = "--listeners", description = "Listeners in LISTENERS, 1 to 50000.")
     int listeners = 10;
@@ -62,18 +68,20 @@ final class SideOptions {
         Compare.requireRange("--listeners", side.listeners, 1, 50_000);
         Compare.requireRange("--depth", side.depth, 0, Workload.BACKLOG_MAX);
         Compare.requireRange("--pull-batch-size", side.pullBatchSize, 1, 1_024);
+        Compare.requireRange("--body-bytes", side.bodyBytes, 1, 1 << 20);
+        if (side.bodyBytes != SendLoad.BODY_BYTES && !side.client.hasQueues()) {
+            throw new IllegalArgumentException("--client " + side.client + " sends only 1 KiB");
+        }
         Map.of(
-                        "--pull-batch-size",
-                        Mode.CONSUME,
-                        "--connections",
-                        Mode.DUPS_OK,
-                        "--listeners",
-                        Mode.LISTENERS,
-                        "--depth",
-                        Mode.REPLY)
-                .forEach((option, mode) -> {
-                    if (parsed.hasMatchedOption(option) && !modes.contains(mode)) {
-                        throw new IllegalArgumentException(option + " is for mode " + mode);
+                        "--pull-batch-size", List.of(Mode.CONSUME),
+                        "--connections", List.of(Mode.DUPS_OK, Mode.AUTO_8),
+                        "--listeners", List.of(Mode.LISTENERS),
+                        "--depth", List.of(Mode.REPLY))
+                .forEach((option, its) -> {
+                    if (parsed.hasMatchedOption(option) && Collections.disjoint(modes, its)) {
+                        String names =
+                                its.stream().map(Mode::name).collect(Collectors.joining(" or "));
+                        throw new IllegalArgumentException(option + " is for mode " + names);
                     }
                 });
         if (!side.client.supports(side.layout)) {

@@ -1,12 +1,10 @@
 package io.waystation.benchmark.driver;
 
-import io.waystation.benchmark.load.Bodies;
 import io.waystation.benchmark.load.Driver;
 import io.waystation.benchmark.load.Mode;
 import io.waystation.benchmark.load.Target;
 import io.waystation.benchmark.load.Workload;
 import io.waystation.jms.WaystationConnectionFactory;
-import io.waystation.system.server.PeerProcess;
 
 import javax.jms.ConnectionFactory;
 
@@ -17,7 +15,7 @@ public sealed class JmsDriver implements Driver permits OpenWireDriver, AmqpDriv
 
     /** By default Artemis confirms no asynchronous sends, and allows only 64 KiB in flight. */
     private static final String ARTEMIS_ASYNC =
-            "&confirmationWindowSize=10485760&producerWindowSize=-1";
+            "confirmationWindowSize=10485760&producerWindowSize=-1";
 
     private final Target target;
 
@@ -27,41 +25,49 @@ public sealed class JmsDriver implements Driver permits OpenWireDriver, AmqpDriv
 
     @Override
     public void probe() throws ReflectiveOperationException {
-        JmsQueue queue = new JmsQueue(factory(Mode.SYNC_1), "probe");
-        queue.fill(1, _ -> Bodies.ONE_KIB.next());
-        queue.empty(1);
+        JmsQueue queue = queue(Mode.SYNC_1, "PROBE");
+        queue.fill(1);
+        queue.empty(1, Long.MAX_VALUE);
     }
 
     @Override
     public Workload workload(Mode mode) throws ReflectiveOperationException {
-        JmsQueue queue = new JmsQueue(factory(mode), mode.name());
+        JmsQueue queue = queue(mode, mode.name());
+        Target.JmsOptions options = target.jms();
         return switch (mode) {
-            case RECEIVE_1 -> JmsDrainLoad.transacted(queue, 2_000, 1);
-            case RECEIVE_10 -> JmsDrainLoad.transacted(queue, 10_000, 10);
-            case RECEIVE_100 -> JmsDrainLoad.transacted(queue, 20_000, 100);
-            case DUPS_OK -> JmsDrainLoad.dupsOk(queue, 50_000, target.jms().connections());
-            case DUPS_OK_SINGLY -> JmsDrainLoad.sentSingly(queue, 25_000);
-            case SUBSCRIBERS -> new JmsSubscribersLoad(factory(mode));
-            case AUTO_1 -> JmsDrainLoad.automatic(queue, 10_000, 1);
-            case AUTO_8 -> JmsDrainLoad.automatic(queue, 25_000, 8);
-            case AUTO_RECEIVE -> JmsDrainLoad.receiving(queue, 10_000);
+            case RECEIVE_1 -> JmsDrainLoad.transacted(queue, 1);
+            case RECEIVE_10 -> JmsDrainLoad.transacted(queue, 10);
+            case RECEIVE_100 -> JmsDrainLoad.transacted(queue, 100);
+            case DUPS_OK -> JmsDrainLoad.dupsOk(queue, options.connections());
+            case DUPS_OK_SINGLY -> JmsDrainLoad.sentSingly(queue);
+            case SUBSCRIBERS -> new JmsSubscribersLoad(factory(mode), options.bodies());
+            case AUTO_1 -> JmsDrainLoad.automatic(queue, 1, 1);
+            case AUTO_8 -> JmsDrainLoad.automatic(queue, 8, options.connections());
+            case AUTO_RECEIVE -> JmsDrainLoad.receiving(queue);
+            case CLIENT_ACK -> JmsDrainLoad.acknowledgingEach(queue);
+            case SELECTORS -> JmsDrainLoad.selecting(queue);
+            case FORWARDERS -> JmsDrainLoad.forwarding(queue, queue(mode, "FORWARDED"));
+            case TOPIC_20 -> JmsDrainLoad.publishing(queue, options.queues().apply("TOPIC"));
             case NON_PERSISTENT -> new JmsNonPersistentLoad(queue);
-            case LISTENERS -> JmsRoundTripLoad.toListeners(queue, target.jms().listeners());
-            case REPLY -> JmsRoundTripLoad.replies(queue, target.jms().depth());
+            case LISTENERS -> JmsRoundTripLoad.toListeners(queue, options.listeners());
+            case REPLY -> JmsRoundTripLoad.replies(queue, options.depth());
+            case REQUEST_REPLY -> JmsRoundTripLoad.requests(queue);
             default -> new JmsSendLoad(queue, mode);
         };
     }
 
+    private JmsQueue queue(Mode mode, String name) throws ReflectiveOperationException {
+        return new JmsQueue(
+                factory(mode), target.jms().queues().apply(name), target.jms().bodies());
+    }
+
     ConnectionFactory factory(Mode mode) throws ReflectiveOperationException {
         if (target.address().startsWith("tcp:")) {
+            String url = url("tcp://");
             boolean isAsync = mode == Mode.PIPELINED || mode == Mode.PIPELINED_4096;
             return load(
                     ARTEMIS_FACTORY,
-                    target.address()
-                            + "?"
-                            + PeerProcess.ARTEMIS_OPTIONS
-                            + (isAsync ? ARTEMIS_ASYNC : "")
-                            + (target.jms().url().isEmpty() ? "" : "&" + target.jms().url()));
+                    isAsync ? url + (url.contains("?") ? "&" : "?") + ARTEMIS_ASYNC : url);
         }
         String options =
                 "?"

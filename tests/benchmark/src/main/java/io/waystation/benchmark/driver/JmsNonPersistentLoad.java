@@ -1,6 +1,5 @@
 package io.waystation.benchmark.driver;
 
-import io.waystation.benchmark.load.Bodies;
 import io.waystation.benchmark.load.Outcome;
 import io.waystation.benchmark.load.Workload;
 
@@ -29,8 +28,9 @@ final class JmsNonPersistentLoad implements Workload {
                 session.createProducer().setDeliveryMode(DeliveryMode.NON_PERSISTENT);
         Queue destination = queue.in(session);
         long startNs = System.nanoTime();
-        for (sent = 0; System.nanoTime() - startNs < length.toNanos(); sent++) {
-            producer.send(destination, Bodies.ONE_KIB.next());
+        int max = queue.bodies().backlogMax();
+        for (sent = 0; sent < max && System.nanoTime() - startNs < length.toNanos(); sent++) {
+            producer.send(destination, queue.bodies().next());
         }
         queue.disconnect();
         return Outcome.since(startNs, sent);

@@ -11,24 +11,38 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import java.util.function.IntConsumer;
+import java.util.function.IntFunction;
+import java.util.function.ObjIntConsumer;
 
 import javax.jms.ConnectionFactory;
 import javax.jms.JMSConsumer;
 import javax.jms.JMSContext;
 import javax.jms.JMSProducer;
+import javax.jms.MessageListener;
 import javax.jms.Queue;
 
 /** A queue of persistent messages, and the sessions that a workload has open on it. */
 final class JmsQueue {
-    static final int TRANSACTION_SIZE = 1_000;
+    private static final int TRANSACTION_BYTES = 1_000 << 10;
 
     private final ConnectionFactory factory;
     private final String name;
+    private final Bodies bodies;
     private final List<JMSContext> open = new ArrayList<>();
 
-    JmsQueue(ConnectionFactory factory, String name) {
+    JmsQueue(ConnectionFactory factory, String name, Bodies bodies) {
         this.factory = factory;
         this.name = name;
+        this.bodies = bodies;
+    }
+
+    JmsQueue withBodies(Bodies others) {
+        return new JmsQueue(factory, name, others);
+    }
+
+    Bodies bodies() {
+        return bodies;
     }
 
     Queue in(JMSContext session) {
@@ -53,12 +67,21 @@ final class JmsQueue {
         return opened;
     }
 
-    /** Spreads listeners evenly over sessions, and then starts their connections. */
-    void listen(List<JMSContext> sessions, int listeners, Runnable onMessage) {
+    /**
+     * Spreads listeners evenly over sessions, and then starts their connections.
+     *
+     * @param selectors that of each listener, by its number; may be empty
+     */
+    void listen(
+            List<JMSContext> sessions,
+            int listeners,
+            IntFunction<String> selectors,
+            Function<JMSContext, MessageListener> newListener) {
         for (int i = 0; i < listeners; i++) {
             JMSContext session = sessions.get(i % sessions.size());
             session.setAutoStart(false);
-            session.createConsumer(in(session)).setMessageListener(_ -> onMessage.run());
+            session.createConsumer(in(session), selectors.apply(i))
+                    .setMessageListener(newListener.apply(session));
         }
         sessions.forEach(JMSContext::start);
     }
@@ -68,16 +91,29 @@ final class JmsQueue {
         open.clear();
     }
 
-    /** Adds messages. The function may set headers, and returns the body. */
-    void fill(int count, Function<JMSProducer, byte[]> message) {
+    void connectAndSend(byte[] body) {
+        try (JMSContext session = factory.createContext(JMSContext.AUTO_ACKNOWLEDGE)) {
+            session.createProducer().send(in(session), body);
+        }
+    }
+
+    void fill(int count) {
+        fill(count, (_, _) -> {});
+    }
+
+    /** Adds messages, and lets the caller set the headers of each, by its number. */
+    void fill(int count, ObjIntConsumer<JMSProducer> headers) {
         try (JMSContext session = factory.createContext(JMSContext.SESSION_TRANSACTED)) {
             Queue queue = in(session);
             JMSProducer producer = session.createProducer();
             inTransactions(
                     session,
                     count,
-                    TRANSACTION_SIZE,
-                    () -> producer.send(queue, message.apply(producer)));
+                    transactionSize(bodies),
+                    i -> {
+                        headers.accept(producer, i);
+                        producer.send(queue, bodies.next());
+                    });
         }
     }
 
@@ -99,36 +135,66 @@ final class JmsQueue {
         Queue queue = in(session);
         JMSProducer producer = session.createProducer();
         while (left.getAndDecrement() > 0) {
-            producer.send(queue, Bodies.ONE_KIB.next());
+            producer.send(queue, bodies.next());
         }
     }
 
-    /** Removes all messages, and fails if there are fewer than expected. */
+    /** Removes all messages, and fails unless there are as many as expected. */
     void empty(long expected) {
-        receive(expected, TRANSACTION_SIZE);
+        empty(expected, 0);
+    }
+
+    /** Like {@link #empty(long)}, after some sends whose outcome is unknown. */
+    void empty(long expected, long unknown) {
+        receive(expected, transactionSize(bodies), unknown);
     }
 
     /** Empties the queue in transactions, whose acknowledgements are equally durable everywhere. */
     Outcome receive(long expected, int transactionSize) {
+        return receive(expected, transactionSize, 0);
+    }
+
+    private Outcome receive(long expected, int transactionSize, long unknown) {
         try (JMSContext session = factory.createContext(JMSContext.SESSION_TRANSACTED)) {
             long startNs = System.nanoTime();
             JMSConsumer consumer = session.createConsumer(in(session));
-            inTransactions(session, expected, transactionSize, () -> receiveOne(consumer));
+            inTransactions(session, expected, transactionSize, _ -> receiveOne(consumer));
             Outcome outcome = Outcome.since(startNs, expected);
-            while (consumer.receiveNoWait() != null) {
+            for (long surplus = 1; consumer.receiveNoWait() != null; surplus++) {
+                if (surplus > unknown) {
+                    throw new IllegalStateException(
+                            name + " has more than " + expected + " messages");
+                }
                 session.commit();
             }
             return outcome;
         }
     }
 
+    /** The time includes closing the connection, and so the last acknowledgements. */
+    Outcome receiveAutomatically(int count) {
+        JMSContext session = connect(JMSContext.AUTO_ACKNOWLEDGE);
+        long startNs = System.nanoTime();
+        JMSConsumer consumer = session.createConsumer(in(session));
+        for (int i = 0; i < count; i++) {
+            receiveOne(consumer);
+        }
+        disconnect();
+        return Outcome.since(startNs, count);
+    }
+
+    /** Returns the size of the transactions that fill and empty a queue between turns. */
+    static int transactionSize(Bodies bodies) {
+        return bodies.countIn(TRANSACTION_BYTES);
+    }
+
     static void receiveOne(JMSConsumer consumer) {
         Objects.requireNonNull(consumer.receive(Waits.LIMIT.toMillis()), "A message is missing");
     }
 
-    static void inTransactions(JMSContext session, long count, int size, Runnable step) {
-        for (long i = 1; i <= count; i++) {
-            step.run();
+    static void inTransactions(JMSContext session, long count, int size, IntConsumer step) {
+        for (int i = 1; i <= count; i++) {
+            step.accept(i);
             if (i % size == 0 || i == count) {
                 session.commit();
             }

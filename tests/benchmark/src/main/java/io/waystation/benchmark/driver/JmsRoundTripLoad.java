@@ -8,11 +8,16 @@ import io.waystation.benchmark.load.Workload;
 import org.HdrHistogram.Histogram;
 
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.UUID;
 import java.util.concurrent.Semaphore;
 
+import javax.jms.DeliveryMode;
 import javax.jms.JMSConsumer;
 import javax.jms.JMSContext;
+import javax.jms.JMSException;
+import javax.jms.JMSProducer;
+import javax.jms.Message;
 import javax.jms.Queue;
 
 /** Sends one message at a time, and waits until it has been received. */
@@ -28,13 +33,14 @@ record JmsRoundTripLoad(JmsQueue queue, Runnable roundTrip) implements Workload 
         queue.listen(
                 queue.connect(JMSContext.AUTO_ACKNOWLEDGE, sessions, CONNECTIONS),
                 listeners,
-                received::release);
+                _ -> "",
+                _ -> _ -> received.release());
         JMSContext session = queue.connect(JMSContext.AUTO_ACKNOWLEDGE);
         Queue destination = queue.in(session);
         return new JmsRoundTripLoad(
                 queue,
                 () -> {
-                    session.createProducer().send(destination, Bodies.ONE_KIB.next());
+                    session.createProducer().send(destination, queue.bodies().next());
                     Waits.acquire(received, 1);
                 });
     }
@@ -43,12 +49,11 @@ record JmsRoundTripLoad(JmsQueue queue, Runnable roundTrip) implements Workload 
      * A new consumer selects each reply. Random correlation ids are the worst case for an index.
      */
     static Workload replies(JmsQueue queue, int depth) {
-        queue.fill(
-                depth,
-                producer -> {
-                    producer.setJMSCorrelationID(UUID.randomUUID().toString());
-                    return new byte[WAITING_REPLY_BYTES];
-                });
+        queue.withBodies(new Bodies(WAITING_REPLY_BYTES))
+                .fill(
+                        depth,
+                        (producer, _) ->
+                                producer.setJMSCorrelationID(UUID.randomUUID().toString()));
         JMSContext session = queue.connect(JMSContext.AUTO_ACKNOWLEDGE);
         Queue destination = queue.in(session);
         return new JmsRoundTripLoad(
@@ -62,6 +67,42 @@ record JmsRoundTripLoad(JmsQueue queue, Runnable roundTrip) implements Workload 
                         JmsQueue.receiveOne(consumer);
                     }
                 });
+    }
+
+    /** A listener answers each non-persistent request in the requester's temporary queue. */
+    static Workload requests(JmsQueue queue) {
+        queue.listen(
+                queue.connect(JMSContext.AUTO_ACKNOWLEDGE, 1, 1),
+                1,
+                _ -> "",
+                responder -> request -> answer(responder, request));
+        JMSContext session = queue.connect(JMSContext.AUTO_ACKNOWLEDGE);
+        Queue destination = queue.in(session);
+        Queue replyTo = session.createTemporaryQueue();
+        JMSConsumer replies = session.createConsumer(replyTo);
+        JMSProducer producer = nonPersistent(session).setJMSReplyTo(replyTo);
+        return new JmsRoundTripLoad(
+                queue,
+                () -> {
+                    byte[] body = queue.bodies().next();
+                    producer.send(destination, body);
+                    byte[] reply = replies.receiveBody(byte[].class, Waits.LIMIT.toMillis());
+                    if (!Arrays.equals(body, reply)) {
+                        throw new IllegalStateException("A reply is missing or wrong");
+                    }
+                });
+    }
+
+    private static void answer(JMSContext session, Message request) {
+        try {
+            nonPersistent(session).send(request.getJMSReplyTo(), request.getBody(byte[].class));
+        } catch (JMSException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    private static JMSProducer nonPersistent(JMSContext session) {
+        return session.createProducer().setDeliveryMode(DeliveryMode.NON_PERSISTENT);
     }
 
     @Override

@@ -23,24 +23,27 @@ import javax.jms.Queue;
 final class JmsSendLoad implements Workload {
     private final JmsQueue queue;
     private final Mode mode;
-    private final SendLoad sends = new SendLoad(this::newSender);
+    private final SendLoad sends;
     private long stored;
+    private long failed;
 
     JmsSendLoad(JmsQueue queue, Mode mode) {
         this.queue = queue;
         this.mode = mode;
+        sends = new SendLoad(this::newSender, queue.bodies());
     }
 
     @Override
     public Outcome run(Duration length) {
-        Outcome outcome = sends.run(mode, length);
+        Outcome outcome = sends.runIntoQueue(mode, length);
         stored = outcome.acknowledged();
+        failed = outcome.failed();
         return outcome;
     }
 
     @Override
     public void cleanUp() {
-        queue.empty(stored);
+        queue.empty(stored, failed);
     }
 
     @Override
@@ -49,7 +52,11 @@ final class JmsSendLoad implements Workload {
     }
 
     private Sender newSender() {
-        boolean isTransacted = mode == Mode.BATCH_10 || mode == Mode.BATCH_32;
+        if (mode == Mode.CONNECT_EACH) {
+            return queue::connectAndSend;
+        }
+        boolean isTransacted =
+                mode == Mode.BATCH_10 || mode == Mode.BATCH_32 || mode == Mode.BATCH_100;
         JMSContext session =
                 queue.connect(
                         isTransacted ? JMSContext.SESSION_TRANSACTED : JMSContext.AUTO_ACKNOWLEDGE);

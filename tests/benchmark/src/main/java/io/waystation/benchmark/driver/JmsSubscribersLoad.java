@@ -17,7 +17,7 @@ import javax.jms.JMSProducer;
 import javax.jms.Topic;
 
 /** Ten durable subscribers with {@code DUPS_OK} listeners consume the backlog of one topic. */
-record JmsSubscribersLoad(ConnectionFactory factory) implements Workload {
+record JmsSubscribersLoad(ConnectionFactory factory, Bodies bodies) implements Workload {
     private static final String TOPIC = "SUBSCRIBERS";
     private static final int SUBSCRIBERS = 10;
     private static final int BACKLOG_PER_SECOND = 5_000;
@@ -32,16 +32,16 @@ record JmsSubscribersLoad(ConnectionFactory factory) implements Workload {
             JMSProducer producer = session.createProducer();
             JmsQueue.inTransactions(
                     session,
-                    Workload.backlog(BACKLOG_PER_SECOND, length),
-                    JmsQueue.TRANSACTION_SIZE,
-                    () -> producer.send(topic, Bodies.ONE_KIB.next()));
+                    backlog(length),
+                    JmsQueue.transactionSize(bodies),
+                    _ -> producer.send(topic, bodies.next()));
         }
         return true;
     }
 
     @Override
     public Outcome run(Duration length) throws InterruptedException {
-        int count = SUBSCRIBERS * Workload.backlog(BACKLOG_PER_SECOND, length);
+        int count = SUBSCRIBERS * backlog(length);
         CountDownLatch left = new CountDownLatch(count);
         JMSContext connection = factory.createContext();
         long startNs = System.nanoTime();
@@ -57,6 +57,10 @@ record JmsSubscribersLoad(ConnectionFactory factory) implements Workload {
         sessions.forEach(JMSContext::close);
         connection.close();
         return Outcome.since(startNs, count);
+    }
+
+    private int backlog(Duration length) {
+        return Math.min(bodies.backlogMax(), Workload.backlog(BACKLOG_PER_SECOND, length));
     }
 
     private static JMSConsumer subscribe(JMSContext session, int number) {

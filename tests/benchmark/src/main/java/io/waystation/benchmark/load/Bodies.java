@@ -8,21 +8,33 @@ import java.util.stream.Stream;
 
 /** JSON message bodies that compress about as well as real ones. Thread-safe. */
 public final class Bodies {
-    /** Their total size far exceeds a compression window, so repetition does not help a DR link. */
-    private static final int DISTINCT = 8_192;
+    /** It far exceeds a compression window, so repetition does not help a DR link. */
+    private static final int TOTAL_BYTES = 8 << 20;
 
     public static final Bodies ONE_KIB = new Bodies(SendLoad.BODY_BYTES);
 
+    private final int bytes;
     private final List<byte[]> bodies;
 
     public Bodies(int bytes) {
+        this.bytes = bytes;
         Random random = new Random(1);
-        bodies = Stream.generate(() -> body(random, bytes)).limit(DISTINCT).toList();
+        bodies = Stream.generate(() -> body(random, bytes)).limit(countIn(TOTAL_BYTES)).toList();
     }
 
     /** Returns a random body, which the caller must not change. */
     public byte[] next() {
-        return bodies.get(ThreadLocalRandom.current().nextInt(DISTINCT));
+        return bodies.get(ThreadLocalRandom.current().nextInt(bodies.size()));
+    }
+
+    /** Returns how many bodies fill some bytes, counting each as at least 1 KiB. */
+    public int countIn(int totalBytes) {
+        return Math.ceilDiv(totalBytes, Math.max(bytes, SendLoad.BODY_BYTES));
+    }
+
+    /** Returns the most messages that a queue may hold. */
+    public int backlogMax() {
+        return countIn(Workload.BACKLOG_MAX * SendLoad.BODY_BYTES);
     }
 
     private static byte[] body(Random random, int bytes) {

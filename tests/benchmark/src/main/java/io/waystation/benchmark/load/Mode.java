@@ -9,6 +9,8 @@ public enum Mode {
     PIPELINED_4096,
     BATCH_10,
     BATCH_32,
+    BATCH_100,
+    CONNECT_EACH,
     CONSUME,
     POP,
     LATENCY,
@@ -21,8 +23,13 @@ public enum Mode {
     AUTO_1,
     AUTO_8,
     AUTO_RECEIVE,
+    CLIENT_ACK,
+    SELECTORS,
+    FORWARDERS,
+    TOPIC_20,
     NON_PERSISTENT,
     LISTENERS,
     REPLY,
+    REQUEST_REPLY,
     IDLE
 }

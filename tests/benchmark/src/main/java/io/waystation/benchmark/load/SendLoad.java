@@ -16,28 +16,38 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/**
- * Sends 1 KiB messages in a given {@link Mode} and counts the acknowledgements. Not thread-safe.
- */
+/** Sends messages in a given {@link Mode} and counts the acknowledgements. Not thread-safe. */
 public final class SendLoad {
     public static final int BODY_BYTES = 1024;
 
     private final Supplier<Sender> newSender;
     private final List<Sender> senders = new ArrayList<>();
-    private final Bodies bodies = Bodies.ONE_KIB;
+    private final Bodies bodies;
     private final LongAdder acknowledged = new LongAdder();
     private final LongAdder failed = new LongAdder();
     private final Histogram latencies = new ConcurrentHistogram(Outcome.DIGITS);
 
     /** Creates a load that asks for one sender per thread, and keeps them for later runs. */
     public SendLoad(Supplier<Sender> newSender) {
+        this(newSender, Bodies.ONE_KIB);
+    }
+
+    public SendLoad(Supplier<Sender> newSender, Bodies bodies) {
         this.newSender = newSender;
+        this.bodies = bodies;
     }
 
     /** Sends for the given duration and returns after the last response arrives. */
     public Outcome run(Mode mode, Duration length) {
         long untilNs = System.nanoTime() + length.toNanos();
         return runUntil(mode, () -> System.nanoTime() >= untilNs);
+    }
+
+    /** Like {@link #run}, but ends early rather than overfill a queue that nobody reads. */
+    public Outcome runIntoQueue(Mode mode, Duration length) {
+        long untilNs = System.nanoTime() + length.toNanos();
+        int max = bodies.backlogMax();
+        return runUntil(mode, () -> System.nanoTime() >= untilNs || acknowledged.sum() >= max);
     }
 
     /** Stores at least {@code count} messages, or throws if as many sends fail. */
@@ -53,11 +63,12 @@ public final class SendLoad {
     /** Sends until a condition holds, which all sending threads evaluate before each send. */
     public Outcome runUntil(Mode mode, BooleanSupplier isDone) {
         return switch (mode) {
-            case SYNC_1 -> inThreads(1, sender -> send(sender, 1, isDone));
+            case SYNC_1, CONNECT_EACH -> inThreads(1, sender -> send(sender, 1, isDone));
             case SYNC_16 -> inThreads(16, sender -> send(sender, 1, isDone));
             case SYNC_64 -> inThreads(64, sender -> send(sender, 1, isDone));
             case BATCH_10 -> inThreads(1, sender -> send(sender, 10, isDone));
             case BATCH_32 -> inThreads(1, sender -> send(sender, 32, isDone));
+            case BATCH_100 -> inThreads(1, sender -> send(sender, 100, isDone));
             case PIPELINED -> inThreads(1, sender -> pipeline(sender, 1_024, isDone));
             case PIPELINED_4096 -> inThreads(1, sender -> pipeline(sender, 4_096, isDone));
             default -> throw new IllegalArgumentException(mode + " is not a send mode");

@@ -10,7 +10,9 @@ public interface Sender {
     /**
      * Sends without waiting. The callback learns, on any thread, whether the message was stored.
      */
-    void sendAsync(byte[] body, Consumer<Boolean> callback) throws Exception;
+    default void sendAsync(byte[] body, Consumer<Boolean> callback) throws Exception {
+        throw new UnsupportedOperationException("This driver waits for each send");
+    }
 
     /** Sends one batch or transaction. */
     default void sendBatch(List<byte[]> bodies) throws Exception {

@@ -4,6 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.nio.file.Path;
 import java.util.UUID;
+import java.util.function.UnaryOperator;
 
 /**
  * What a driver connects to, and how.
@@ -23,9 +24,22 @@ public record Target(
     public static final String SECRET = UUID.randomUUID().toString();
 
     /**
-     * The sizes of the modes {@code DUPS_OK}, {@code LISTENERS} and {@code REPLY}, in this order.
+     * The options of the queue clients.
      *
+     * @param connections of the sessions in {@code DUPS_OK} and {@code AUTO_8}
+     * @param listeners in {@code LISTENERS}
+     * @param depth the waiting messages in {@code REPLY}
      * @param url further options of the connection URL, joined by {@code &}; may be empty
+     * @param queues gives the address of a queue that no other client or body size uses
      */
-    public record JmsOptions(int connections, int listeners, int depth, String url) {}
+    public record JmsOptions(
+            int connections,
+            int listeners,
+            int depth,
+            String url,
+            Bodies bodies,
+            UnaryOperator<String> queues) {
+        public static final JmsOptions NONE =
+                new JmsOptions(1, 1, 0, "", Bodies.ONE_KIB, name -> name);
+    }
 }
