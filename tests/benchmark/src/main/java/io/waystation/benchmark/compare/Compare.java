@@ -18,6 +18,8 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.logging.Level;
+import java.util.logging.Logger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -60,6 +62,8 @@ final class Compare {
 
     public static void main(String[] arguments) {
         Deployment.killNodesOnExit();
+        // Qpid JMS logs each connection.
+        Logger.getLogger("").setLevel(Level.WARNING);
         System.exit(execute(List.of(arguments)));
     }
 
