@@ -10,7 +10,7 @@ import java.util.function.Consumer;
 
 /** Lets two sides take turns. The order is AB, BA, AB and so on, so that a drift favors neither. */
 record Alternation(Contender a, Contender b) {
-    private static final Duration WARM_UP_TURN = Duration.ofSeconds(1);
+    private static final Duration WARM_UP_TURN = Duration.ofMillis(500);
 
     /** One side in one mode. */
     interface Contender {
@@ -40,8 +40,15 @@ record Alternation(Contender a, Contender b) {
         List<Round> rounds = new ArrayList<>();
         for (int i = 0; i < count; i++) {
             boolean isAFirst = i % 2 == 0;
-            Turn first = turn(isAFirst ? a : b, length);
-            Turn second = turn(isAFirst ? b : a, length);
+            Contender leader = isAFirst ? a : b;
+            Contender follower = isAFirst ? b : a;
+            Turn first = turn(leader, length);
+            leader.settle();
+            // The follower leads the next round, so its background writes delay only itself.
+            Turn second = turn(follower, length);
+            if (i == count - 1) {
+                follower.settle();
+            }
             rounds.add(isAFirst ? new Round(first, second) : new Round(second, first));
             progress.accept(rounds.getLast());
         }
@@ -54,7 +61,6 @@ record Alternation(Contender a, Contender b) {
         }
         Turn turn = side.measure(length);
         side.workload().cleanUp();
-        side.settle();
         return turn;
     }
 }

@@ -23,6 +23,11 @@ record BackgroundWrites(LongSupplier writtenBytes, Pause pause) {
 
     void awaitEnd() throws IOException, InterruptedException {
         pause.sleep(DEFERRAL);
+        awaitQuiet();
+    }
+
+    /** Like {@link #awaitEnd}, for servers whose writes have all begun. */
+    void awaitQuiet() throws IOException, InterruptedException {
         for (long left = LIMIT.dividedBy(WINDOW); left > 0; left--) {
             long before = writtenBytes.getAsLong();
             pause.sleep(WINDOW);

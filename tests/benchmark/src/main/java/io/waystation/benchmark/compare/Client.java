@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 
 /** The client libraries, and the modes that each can run. */
 enum Client {
@@ -22,7 +23,9 @@ enum Client {
     GRPC("GrpcDriver"),
     JMS("JmsDriver"),
     OPENWIRE("OpenWireDriver"),
-    AMQP("AmqpDriver");
+    AMQP("AmqpDriver"),
+    STOMP("StompDriver"),
+    SOCKET("SocketDriver");
 
     private final String driver;
 
@@ -32,17 +35,26 @@ enum Client {
 
     /** Returns the name of the plugin protocol that it needs, or an empty string. */
     String protocol() {
-        return this == GRPC || this == OPENWIRE || this == AMQP
+        return this == GRPC || this == OPENWIRE || this == AMQP || this == STOMP
                 ? name().toLowerCase(Locale.ROOT)
                 : "";
     }
 
-    boolean hasQueues() {
+    private boolean isJms() {
         return this == JMS || this == OPENWIRE || this == AMQP;
     }
 
+    boolean hasBodySizes() {
+        return isJms() || this == STOMP || this == SOCKET;
+    }
+
     boolean supports(Mode mode) {
-        boolean isJms = hasQueues();
+        if (this == SOCKET || this == STOMP) {
+            return mode == Mode.SYNC_1
+                    || (this == STOMP
+                            && Set.of(Mode.SYNC_16, Mode.SYNC_64, Mode.CLIENT_ACK).contains(mode));
+        }
+        boolean isJms = isJms();
         return switch (mode) {
             case SYNC_1, SYNC_16, SYNC_64, IDLE -> true;
             case PIPELINED, PIPELINED_4096 -> this != OPENWIRE;
@@ -78,8 +90,10 @@ enum Client {
             case ROCKETMQ, WAYSTATION -> hasTopics;
             case OPENMESSAGING, GRPC -> hasTopics && !layout.isSecured();
             case JMS -> hasQueues;
-            case OPENWIRE -> product != Product.ROCKETMQ && !layout.isSecured();
-            case AMQP -> hasQueues && !layout.isSecured();
+            case OPENWIRE -> (hasQueues || product == Product.ACTIVEMQ) && !layout.isSecured();
+            case AMQP -> (hasQueues || product == Product.RABBITMQ) && !layout.isSecured();
+            case STOMP -> hasQueues && !layout.isSecured();
+            case SOCKET -> product == Product.BASELINE;
         };
     }
 
@@ -102,7 +116,7 @@ enum Client {
                             : inOtherTree(layout, "clients", "waystation-jms-javax");
             case OPENWIRE, AMQP ->
                     DriverLoader.split(PeerProcess.classPath("activemq-5.19", "qpid-1"));
-            case OPENMESSAGING, GRPC -> List.of();
+            case OPENMESSAGING, GRPC, STOMP, SOCKET -> List.of();
         };
     }
 

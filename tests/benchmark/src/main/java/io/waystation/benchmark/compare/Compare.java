@@ -3,7 +3,6 @@ package io.waystation.benchmark.compare;
 import io.waystation.benchmark.StealTime;
 import io.waystation.benchmark.dr.Deployment;
 import io.waystation.benchmark.load.Mode;
-import io.waystation.system.server.Locations;
 
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -11,7 +10,6 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Unmatched;
 
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -61,10 +59,14 @@ final class Compare {
     final List<SideOptions> sides = new ArrayList<>();
 
     public static void main(String[] arguments) {
+        prepareProcess();
+        System.exit(execute(List.of(arguments)));
+    }
+
+    static void prepareProcess() {
         Deployment.killNodesOnExit();
         // Qpid JMS logs each connection.
         Logger.getLogger("").setLevel(Level.WARNING);
-        System.exit(execute(List.of(arguments)));
     }
 
     private static int execute(List<String> arguments) {
@@ -102,9 +104,7 @@ final class Compare {
         new CommandLine(compare)
                 .setCaseInsensitiveEnumValuesAllowed(true)
                 .parseArgs(arguments.subList(0, starts[0]).toArray(String[]::new));
-        requireRange("--rounds", compare.rounds, 1, 1_000);
-        requireRange("--seconds", compare.seconds, 1, 600);
-        requireRange("--warm-up", compare.warmUpSeconds, 0, 3_600);
+        requireTimes(compare.rounds, compare.seconds, compare.warmUpSeconds);
         compare.addSide(arguments.subList(starts[0], starts[1]));
         compare.addSide(arguments.subList(starts[1], arguments.size()));
         if (compare.sides.stream().allMatch(side -> side.profile != null)) {
@@ -118,6 +118,12 @@ final class Compare {
         sides.add(SideOptions.parse(Stream.concat(common.stream(), own.stream()).toList(), modes));
     }
 
+    static void requireTimes(int rounds, int seconds, int warmUpSeconds) {
+        requireRange("--rounds", rounds, 1, 1_000);
+        requireRange("--seconds", seconds, 1, 600);
+        requireRange("--warm-up", warmUpSeconds, 0, 3_600);
+    }
+
     static void requireRange(String option, int value, int min, int max) {
         if (value < min || value > max) {
             throw new IllegalArgumentException(option + " must be " + min + " to " + max);
@@ -125,15 +131,16 @@ final class Compare {
     }
 
     private void run() throws Exception {
-        try (Side a = new Side(sides.getFirst());
-                Side b = new Side(sides.getLast())) {
+        SideOptions first = sides.getFirst();
+        SideOptions second = sides.getLast();
+        try (Side a = new Side(first.layout, List.of(first.client));
+                Side b = new Side(second.layout, List.of(second.client))) {
             a.start();
             b.start();
             Duration warmUp = Duration.ofSeconds(warmUpSeconds);
             for (Mode mode : modes) {
-                Path profiles = Locations.root().resolve("tests/benchmark/target/profiles/" + mode);
-                try (MeasuredLoad ofA = a.open(mode, b, profiles);
-                        MeasuredLoad ofB = b.open(mode, a, profiles)) {
+                try (MeasuredLoad ofA = a.open(first, mode, b);
+                        MeasuredLoad ofB = b.open(second, mode, a)) {
                     measure(mode, new Alternation(ofA, ofB), warmUp);
                 }
                 warmUp = Duration.ofSeconds(warmUpSeconds).dividedBy(LATER_WARM_UP_DIVISOR);

@@ -77,7 +77,12 @@ final class MeasuredLoad implements Alternation.Contender, AutoCloseable {
     @Override
     public void settle() throws IOException, InterruptedException {
         servers.awaitReplicas();
-        new BackgroundWrites(all::diskWrittenBytes, BackgroundWrites::sleepAndFlush).awaitEnd();
+        var writes = new BackgroundWrites(all::diskWrittenBytes, BackgroundWrites::sleepAndFlush);
+        if (servers.defersWrites()) {
+            writes.awaitEnd();
+        } else {
+            writes.awaitQuiet();
+        }
     }
 
     @Override

@@ -21,6 +21,21 @@ import java.util.stream.Collectors;
 /** The command-line options of one side: its servers, its client and its profile. */
 @Command(sortOptions = false, showDefaultValues = true)
 final class SideOptions {
+    /** In AMQP 1.0, its queues have no transactions or selectors. */
+    private static final Set<Mode> RABBITMQ_MODES =
+            Set.of(
+                    Mode.SYNC_1,
+                    Mode.SYNC_16,
+                    Mode.SYNC_64,
+                    Mode.PIPELINED,
+                    Mode.PIPELINED_4096,
+                    Mode.AUTO_1,
+                    Mode.AUTO_8,
+                    Mode.AUTO_RECEIVE,
+                    Mode.CLIENT_ACK,
+                    Mode.DUPS_OK,
+                    Mode.IDLE);
+
     @Mixin Layout layout = new Layout();
 
     @Option(names = "--client", description = "${COMPLETION-CANDIDATES}.")
@@ -69,7 +84,7 @@ final class SideOptions {
         Compare.requireRange("--depth", side.depth, 0, Workload.BACKLOG_MAX);
         Compare.requireRange("--pull-batch-size", side.pullBatchSize, 1, 1_024);
         Compare.requireRange("--body-bytes", side.bodyBytes, 1, 1 << 20);
-        if (side.bodyBytes != SendLoad.BODY_BYTES && !side.client.hasQueues()) {
+        if (side.bodyBytes != SendLoad.BODY_BYTES && !side.client.hasBodySizes()) {
             throw new IllegalArgumentException("--client " + side.client + " sends only 1 KiB");
         }
         Map.of(
@@ -92,6 +107,10 @@ final class SideOptions {
             if (!side.client.supports(mode)) {
                 throw new IllegalArgumentException(
                         "--client " + side.client + " has no mode " + mode);
+            }
+            if (side.layout.product() == Layout.Product.RABBITMQ
+                    && !RABBITMQ_MODES.contains(mode)) {
+                throw new IllegalArgumentException("rabbitmq has no mode " + mode);
             }
         }
         return side;

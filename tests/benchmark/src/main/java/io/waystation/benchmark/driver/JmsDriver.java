@@ -58,7 +58,10 @@ public sealed class JmsDriver implements Driver permits OpenWireDriver, AmqpDriv
 
     private JmsQueue queue(Mode mode, String name) throws ReflectiveOperationException {
         return new JmsQueue(
-                factory(mode), target.jms().queues().apply(name), target.jms().bodies());
+                factory(mode),
+                target.jms().queues().apply(name),
+                target.jms().bodies(),
+                target.jms().hasTransactions());
     }
 
     ConnectionFactory factory(Mode mode) throws ReflectiveOperationException {

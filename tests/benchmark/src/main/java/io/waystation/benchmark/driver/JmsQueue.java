@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.IntConsumer;
@@ -24,21 +25,22 @@ import javax.jms.Queue;
 
 /** A queue of persistent messages, and the sessions that a workload has open on it. */
 final class JmsQueue {
-    private static final int TRANSACTION_BYTES = 1_000 << 10;
 
     private final ConnectionFactory factory;
     private final String name;
     private final Bodies bodies;
+    private final boolean hasTransactions;
     private final List<JMSContext> open = new ArrayList<>();
 
-    JmsQueue(ConnectionFactory factory, String name, Bodies bodies) {
+    JmsQueue(ConnectionFactory factory, String name, Bodies bodies, boolean hasTransactions) {
         this.factory = factory;
         this.name = name;
         this.bodies = bodies;
+        this.hasTransactions = hasTransactions;
     }
 
     JmsQueue withBodies(Bodies others) {
-        return new JmsQueue(factory, name, others);
+        return new JmsQueue(factory, name, others, hasTransactions);
     }
 
     Bodies bodies() {
@@ -103,18 +105,28 @@ final class JmsQueue {
 
     /** Adds messages, and lets the caller set the headers of each, by its number. */
     void fill(int count, ObjIntConsumer<JMSProducer> headers) {
-        try (JMSContext session = factory.createContext(JMSContext.SESSION_TRANSACTED)) {
+        try (JMSContext session = bulkSession()) {
             Queue queue = in(session);
             JMSProducer producer = session.createProducer();
+            Semaphore completed = new Semaphore(0);
+            if (!hasTransactions) {
+                producer.setAsync(new JmsSendLoad.Completion(_ -> completed.release()));
+            }
             inTransactions(
                     session,
                     count,
-                    transactionSize(bodies),
+                    bodies.transactionSize(),
                     i -> {
                         headers.accept(producer, i);
                         producer.send(queue, bodies.next());
                     });
+            Waits.acquire(completed, hasTransactions ? 0 : count);
         }
+    }
+
+    private JMSContext bulkSession() {
+        return factory.createContext(
+                hasTransactions ? JMSContext.SESSION_TRANSACTED : JMSContext.AUTO_ACKNOWLEDGE);
     }
 
     /** Adds messages from several connections, each of which waits for every send. */
@@ -146,7 +158,7 @@ final class JmsQueue {
 
     /** Like {@link #empty(long)}, after some sends whose outcome is unknown. */
     void empty(long expected, long unknown) {
-        receive(expected, transactionSize(bodies), unknown);
+        receive(expected, bodies.transactionSize(), unknown);
     }
 
     /** Empties the queue in transactions, whose acknowledgements are equally durable everywhere. */
@@ -155,7 +167,7 @@ final class JmsQueue {
     }
 
     private Outcome receive(long expected, int transactionSize, long unknown) {
-        try (JMSContext session = factory.createContext(JMSContext.SESSION_TRANSACTED)) {
+        try (JMSContext session = bulkSession()) {
             long startNs = System.nanoTime();
             JMSConsumer consumer = session.createConsumer(in(session));
             inTransactions(session, expected, transactionSize, _ -> receiveOne(consumer));
@@ -165,7 +177,7 @@ final class JmsQueue {
                     throw new IllegalStateException(
                             name + " has more than " + expected + " messages");
                 }
-                session.commit();
+                commit(session);
             }
             return outcome;
         }
@@ -183,11 +195,6 @@ final class JmsQueue {
         return Outcome.since(startNs, count);
     }
 
-    /** Returns the size of the transactions that fill and empty a queue between turns. */
-    static int transactionSize(Bodies bodies) {
-        return bodies.countIn(TRANSACTION_BYTES);
-    }
-
     static void receiveOne(JMSConsumer consumer) {
         Objects.requireNonNull(consumer.receive(Waits.LIMIT.toMillis()), "A message is missing");
     }
@@ -196,8 +203,14 @@ final class JmsQueue {
         for (int i = 1; i <= count; i++) {
             step.accept(i);
             if (i % size == 0 || i == count) {
-                session.commit();
+                commit(session);
             }
+        }
+    }
+
+    private static void commit(JMSContext session) {
+        if (session.getTransacted()) {
+            session.commit();
         }
     }
 }

@@ -82,7 +82,7 @@ final class JmsSendLoad implements Workload {
         }
     }
 
-    private record Completion(Consumer<Boolean> callback) implements CompletionListener {
+    record Completion(Consumer<Boolean> callback) implements CompletionListener {
         @Override
         public void onCompletion(Message message) {
             callback.accept(true);

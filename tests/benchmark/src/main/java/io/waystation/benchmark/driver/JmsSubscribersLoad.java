@@ -33,7 +33,7 @@ record JmsSubscribersLoad(ConnectionFactory factory, Bodies bodies) implements W
             JmsQueue.inTransactions(
                     session,
                     backlog(length),
-                    JmsQueue.transactionSize(bodies),
+                    bodies.transactionSize(),
                     _ -> producer.send(topic, bodies.next()));
         }
         return true;

@@ -11,6 +11,8 @@ public final class Bodies {
     /** It far exceeds a compression window, so repetition does not help a DR link. */
     private static final int TOTAL_BYTES = 8 << 20;
 
+    private static final int TRANSACTION_BYTES = 1_000 << 10;
+
     public static final Bodies ONE_KIB = new Bodies(SendLoad.BODY_BYTES);
 
     private final int bytes;
@@ -28,8 +30,13 @@ public final class Bodies {
     }
 
     /** Returns how many bodies fill some bytes, counting each as at least 1 KiB. */
-    public int countIn(int totalBytes) {
+    private int countIn(int totalBytes) {
         return Math.ceilDiv(totalBytes, Math.max(bytes, SendLoad.BODY_BYTES));
+    }
+
+    /** Returns the size of the transactions that fill and empty a queue between turns. */
+    public int transactionSize() {
+        return countIn(TRANSACTION_BYTES);
     }
 
     /** Returns the most messages that a queue may hold. */

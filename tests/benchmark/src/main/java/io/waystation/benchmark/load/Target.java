@@ -31,6 +31,7 @@ public record Target(
      * @param depth the waiting messages in {@code REPLY}
      * @param url further options of the connection URL, joined by {@code &}; may be empty
      * @param queues gives the address of a queue that no other client or body size uses
+     * @param hasTransactions false for RabbitMQ, which has none in AMQP 1.0
      */
     public record JmsOptions(
             int connections,
@@ -38,8 +39,9 @@ public record Target(
             int depth,
             String url,
             Bodies bodies,
-            UnaryOperator<String> queues) {
+            UnaryOperator<String> queues,
+            boolean hasTransactions) {
         public static final JmsOptions NONE =
-                new JmsOptions(1, 1, 0, "", Bodies.ONE_KIB, name -> name);
+                new JmsOptions(1, 1, 0, "", Bodies.ONE_KIB, name -> name, true);
     }
 }

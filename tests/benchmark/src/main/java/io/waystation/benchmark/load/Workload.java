@@ -1,5 +1,6 @@
 package io.waystation.benchmark.load;
 
+import java.io.IOException;
 import java.time.Duration;
 
 /** One mode on one set of servers, run in turns by one thread. Only {@link #run} is measured. */
@@ -26,5 +27,5 @@ public interface Workload extends AutoCloseable {
     default void cleanUp() throws Exception {}
 
     @Override
-    default void close() {}
+    default void close() throws IOException {}
 }

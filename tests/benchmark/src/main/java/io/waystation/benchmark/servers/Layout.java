@@ -21,7 +21,9 @@ public final class Layout {
         WAYSTATION,
         ROCKETMQ,
         ARTEMIS,
-        ACTIVEMQ
+        ACTIVEMQ,
+        RABBITMQ,
+        BASELINE
     }
 
     enum LinkMode {
@@ -33,7 +35,7 @@ public final class Layout {
             names = "--side",
             required = true,
             showDefaultValue = CommandLine.Help.Visibility.NEVER,
-            description = "Begins a side: waystation, rocketmq, artemis or activemq.")
+            description = "Begins a side: ${COMPLETION-CANDIDATES}.")
     Product product = Product.WAYSTATION;
 
     @Option(names = "--tree", description = "Installed tree of another build of Waystation.")
@@ -44,7 +46,7 @@ public final class Layout {
             description = "Nodes or brokers, 1 to 9. Several replicate synchronously.")
     int nodes = 1;
 
-    @Option(names = "--raft", description = "Replicate with raft, or with RocketMQ's DLedger.")
+    @Option(names = "--raft", description = "Replicate with raft, DLedger or quorum queues.")
     boolean isRaft;
 
     @Option(names = "--async", description = "Replicate a Waystation cluster with async.")
@@ -103,12 +105,8 @@ public final class Layout {
         if (roundTripUs != null && (roundTripUs < 0 || roundTripUs > 100_000)) {
             throw new IllegalArgumentException("--round-trip-us must be 0 to 100000");
         }
-        if ((product == Product.ARTEMIS || product == Product.ACTIVEMQ)
-                && (nodes > 1 || isRaft || isAsyncFlush || isSecured() || !settings.isEmpty())) {
-            throw new IllegalArgumentException(
-                    "The only server option of "
-                            + product.name().toLowerCase(Locale.ROOT)
-                            + " is -J");
+        if (product != Product.WAYSTATION && product != Product.ROCKETMQ) {
+            validatePeer();
         }
         if (link != null && isSecured()) {
             throw new IllegalArgumentException("--link excludes --tls and --access-control");
@@ -118,17 +116,38 @@ public final class Layout {
         }
     }
 
+    private void validatePeer() {
+        boolean isValid =
+                switch (product) {
+                    case ARTEMIS -> nodes <= 2 && !isRaft;
+                    case RABBITMQ -> isRaft && jvmFlags.isEmpty();
+                    default -> nodes == 1 && !isRaft;
+                };
+        if (!isValid || isAsyncFlush || isSecured() || !settings.isEmpty()) {
+            throw new IllegalArgumentException(
+                    switch (product) {
+                        case ARTEMIS -> "A server option of artemis must be -J or --nodes 2";
+                        case RABBITMQ -> "rabbitmq needs --raft, and otherwise takes only --nodes";
+                        default ->
+                                "The only server option of "
+                                        + product.name().toLowerCase(Locale.ROOT)
+                                        + " is -J";
+                    });
+        }
+    }
+
     /**
      * Returns the servers, which have not been started.
      *
-     * @param protocol the plugin protocol that clients use, such as {@code grpc}, or an empty
-     *     string
+     * @param protocols the plugin protocols that clients use, such as {@code grpc}
      */
-    public Servers create(String protocol) {
+    public Servers create(List<String> protocols) {
         return switch (product) {
-            case WAYSTATION -> new WaystationServers(this, protocol);
-            case ROCKETMQ -> new RocketMqServers(this, protocol.equals("grpc"));
-            case ARTEMIS, ACTIVEMQ -> new PeerServer(product == Product.ACTIVEMQ, jvmFlags);
+            case WAYSTATION -> new WaystationServers(this, protocols);
+            case ROCKETMQ -> new RocketMqServers(this, protocols.contains("grpc"));
+            case ARTEMIS, ACTIVEMQ -> new PeerServer(this);
+            case RABBITMQ -> new RabbitMqServers(nodes);
+            case BASELINE -> new BaselineServer(jvmFlags);
         };
     }
 

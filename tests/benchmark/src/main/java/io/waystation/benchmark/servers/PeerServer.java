@@ -2,42 +2,51 @@ package io.waystation.benchmark.servers;
 
 import io.waystation.system.server.PeerProcess;
 
-import org.jspecify.annotations.Nullable;
-
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 
-/** One broker of Artemis or ActiveMQ Classic, which creates its queues on demand. */
+/** Artemis, its replicated pair, or ActiveMQ Classic. They create their queues on demand. */
 final class PeerServer implements Servers {
-    private final boolean isClassic;
-    private final List<String> jvmFlags;
-    private @Nullable PeerProcess process;
+    private final Layout layout;
+    private final List<PeerProcess> processes = new ArrayList<>();
 
-    PeerServer(boolean isClassic, List<String> jvmFlags) {
-        this.isClassic = isClassic;
-        this.jvmFlags = jvmFlags;
+    PeerServer(Layout layout) {
+        this.layout = layout;
     }
 
     @Override
     public void start(List<String> topics) throws IOException {
-        process = new PeerProcess(isClassic, jvmFlags);
+        boolean isPair = layout.nodes == 2;
+        launch("-Dprimary=" + isPair);
+        if (isPair) {
+            launch("-DbackupOf=" + processes.getFirst().url());
+        }
+    }
+
+    private void launch(String role) throws IOException {
+        List<String> flags = new ArrayList<>(layout.jvmFlags);
+        flags.add(role);
+        processes.add(new PeerProcess(layout.product == Layout.Product.ACTIVEMQ, flags));
     }
 
     @Override
-    public String address() {
-        return Objects.requireNonNull(process).url();
+    public String address(String protocol) {
+        return processes.getFirst().url();
     }
 
     @Override
     public List<Long> pids() {
-        return Objects.requireNonNull(process).pids();
+        return processes.stream().flatMap(process -> process.pids().stream()).toList();
+    }
+
+    @Override
+    public boolean defersWrites() {
+        return layout.product == Layout.Product.ACTIVEMQ;
     }
 
     @Override
     public void close() {
-        if (process != null) {
-            process.close();
-        }
+        processes.reversed().forEach(PeerProcess::close);
     }
 }

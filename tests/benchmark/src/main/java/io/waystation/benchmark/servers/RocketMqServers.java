@@ -73,7 +73,7 @@ final class RocketMqServers implements Servers {
                                 "accessKey: " + MigrationSource.ADMIN,
                                 "secretKey: " + MigrationSource.ADMIN_SECRET));
         try (RocketClient client =
-                ClientVersion.V5_5_0.connect(address(), Identity.withCredentials(keys))) {
+                ClientVersion.V5_5_0.connect(address(""), Identity.withCredentials(keys))) {
             for (String topic : topics) {
                 // DLedger has no master until its election ends.
                 String create = "updateTopic -t %s -r %d -w %d".formatted(topic, QUEUES, QUEUES);
@@ -98,8 +98,10 @@ final class RocketMqServers implements Servers {
     }
 
     @Override
-    public String address() {
-        return proxy == null ? brokers.getFirst().nameServer() : proxy.endpoint();
+    public String address(String protocol) {
+        return proxy == null || protocol.isEmpty()
+                ? brokers.getFirst().nameServer()
+                : proxy.endpoint();
     }
 
     @Override

@@ -16,8 +16,22 @@ public interface Servers extends AutoCloseable {
     /** Starts the processes, and creates the topics and any client user. */
     void start(List<String> topics) throws Exception;
 
-    /** Returns what clients connect to: name servers, a gRPC endpoint or a URL. */
-    String address();
+    /**
+     * Returns what clients connect to: name servers, an endpoint or a URL.
+     *
+     * @param protocol one of those for which the servers were created
+     */
+    String address(String protocol);
+
+    /** Returns the address of a queue, after creating it if the servers do not do so on demand. */
+    default String queue(String name) {
+        return name;
+    }
+
+    /** Returns whether writes can begin some time after the load that causes them. */
+    default boolean defersWrites() {
+        return true;
+    }
 
     /** Returns the certificate that clients trust, or null without TLS. */
     default @Nullable Path authority() {

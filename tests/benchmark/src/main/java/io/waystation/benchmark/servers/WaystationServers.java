@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.StringJoiner;
 import java.util.UUID;
 
 /** A standalone node, a cluster or two linked sites, with their shipped settings. */
@@ -39,13 +40,11 @@ final class WaystationServers implements Servers {
     private final Deployment deployment;
     private final LocalCluster cluster;
     private final String first;
-    private final String protocol;
-    private final int protocolPort;
+    private final Map<String, Integer> protocolPorts = new HashMap<>();
 
-    WaystationServers(Layout layout, String protocol) {
-        this.protocol = protocol;
+    WaystationServers(Layout layout, List<String> protocols) {
         this.layout = layout;
-        protocolPort = protocol.isEmpty() ? 0 : FreePorts.allocate(1);
+        protocols.forEach(protocol -> protocolPorts.put(protocol, FreePorts.allocate(1)));
         tree = layout.otherTree().orElseGet(Locations::installation);
         deployment = new Deployment(plan(layout), SITE_DELAY, tree);
         cluster = deployment.cluster();
@@ -86,26 +85,8 @@ final class WaystationServers implements Servers {
         for (String node : cluster.plan().nodeNames()) {
             Files.writeString(cluster.home(node).resolve("etc/jvm.options"), flags);
         }
-        if (protocolPort != 0) {
-            Path settings = cluster.home(first).resolve("etc/waystation.properties");
-            Files.writeString(
-                    settings,
-                    Files.readString(settings)
-                            + "\nprotocol.ports = "
-                            + protocol
-                            + "@"
-                            + protocolPort);
-            try (var jars =
-                    Files.newDirectoryStream(
-                            tree.resolve("optional-plugins"),
-                            "waystation-protocol-" + protocol + "-*")) {
-                for (Path jar : jars) {
-                    Files.copy(
-                            jar,
-                            Files.createDirectories(cluster.home(first).resolve("plugins"))
-                                    .resolve(jar.getFileName()));
-                }
-            }
+        if (!protocolPorts.isEmpty()) {
+            installProtocols();
         }
         if (layout.roundTripUs != null) {
             cluster.links(Duration.of(layout.roundTripUs, ChronoUnit.MICROS).dividedBy(2)).heal();
@@ -114,10 +95,42 @@ final class WaystationServers implements Servers {
         awaitReplicas();
         if (cluster.plan().groups() > 1) {
             cluster.rebalanceMasters(Waits.LIMIT);
+        } else if (!protocolPorts.isEmpty() && layout.nodes > 1) {
+            moveMasterToFirst();
         }
         createTopics(topics);
         if (layout.hasAccessControl) {
             enableAccessControl();
+        }
+    }
+
+    private void installProtocols() throws IOException {
+        Path settings = cluster.home(first).resolve("etc/waystation.properties");
+        Path plugins = Files.createDirectories(cluster.home(first).resolve("plugins"));
+        StringJoiner ports = new StringJoiner(",", "\nprotocol.ports = ", "\n");
+        for (Map.Entry<String, Integer> port : protocolPorts.entrySet()) {
+            ports.add(port.getKey() + "@" + port.getValue());
+            String pattern = "waystation-protocol-" + port.getKey() + "-*";
+            try (var jars = Files.newDirectoryStream(tree.resolve("optional-plugins"), pattern)) {
+                for (Path jar : jars) {
+                    Files.copy(jar, plugins.resolve(jar.getFileName()));
+                }
+            }
+        }
+        Files.writeString(settings, Files.readString(settings) + ports);
+    }
+
+    /** A plugin's clients connect to the first node, and those of a peer to its master. */
+    private void moveMasterToFirst() throws IOException {
+        var master =
+                cluster.status()
+                        .replicas()
+                        .filter(replica -> replica.isMaster())
+                        .findFirst()
+                        .orElseThrow();
+        if (!master.node().equals(first)) {
+            cluster.handOver(master.group(), first, Waits.LIMIT);
+            awaitReplicas();
         }
     }
 
@@ -171,8 +184,10 @@ final class WaystationServers implements Servers {
     }
 
     @Override
-    public String address() {
-        return protocolPort == 0 ? cluster.nameServers() : "127.0.0.1:" + protocolPort;
+    public String address(String protocol) {
+        return protocol.isEmpty()
+                ? cluster.nameServers()
+                : "127.0.0.1:" + protocolPorts.get(protocol);
     }
 
     @Override

@@ -68,7 +68,7 @@ final class AlternationTest {
     @Test
     void swapsTheOrderAndSwitchesOnlyWhenASideIsEmptyAndSettled() throws Exception {
         alternation.measure(2, LENGTH, _ -> events.add("|"));
-        assertEvents("A emptyA settleA B emptyB settleB | B emptyB settleB A emptyA settleA |");
+        assertEvents("A emptyA settleA B emptyB | B emptyB settleB A emptyA settleA |");
     }
 
     @Test

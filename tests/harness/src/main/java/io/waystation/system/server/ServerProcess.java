@@ -26,7 +26,7 @@ import java.util.stream.Stream;
  * scanned for the line that reports a completed startup. Processes that are still running when this
  * JVM exits are killed.
  */
-final class ServerProcess {
+public final class ServerProcess {
     private static final Set<ServerProcess> RUNNING = ConcurrentHashMap.newKeySet();
     private static final int TAIL_LINES = 60;
     private static final Duration STOP_TIMEOUT = Duration.ofMinutes(3);
@@ -51,7 +51,7 @@ final class ServerProcess {
      * Describes how to start a process: its command, environment and working directory, and the
      * output pattern that indicates a completed startup.
      */
-    record Launch(
+    public record Launch(
             String name,
             List<String> command,
             Map<String, String> environment,
@@ -63,7 +63,7 @@ final class ServerProcess {
      *
      * @throws UncheckedIOException if the program cannot be started
      */
-    static ServerProcess start(Launch launch) {
+    public static ServerProcess start(Launch launch) {
         Path log = launch.directory().resolve(launch.name() + ".log");
         ProcessBuilder builder =
                 new ProcessBuilder(launch.command())
@@ -87,7 +87,7 @@ final class ServerProcess {
      * Waits until the process's output reports a completed startup. Kills the process if the wait
      * fails.
      */
-    Matcher awaitReady(Duration timeout) {
+    public Matcher awaitReady(Duration timeout) {
         try {
             return ready.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException | TimeoutException e) {
@@ -102,7 +102,7 @@ final class ServerProcess {
     }
 
     /** Sends SIGKILL to the process and its descendants, and waits for all of them to exit. */
-    void kill() {
+    public void kill() {
         List<ProcessHandle> all = handles();
         all.forEach(ProcessHandle::destroyForcibly);
         awaitExit(all);
@@ -145,7 +145,7 @@ final class ServerProcess {
     }
 
     /** Returns the id of the process, followed by those of its descendants. */
-    List<Long> pids() {
+    public List<Long> pids() {
         return handles().stream().map(ProcessHandle::pid).toList();
     }
 
