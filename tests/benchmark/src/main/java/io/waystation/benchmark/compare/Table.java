@@ -18,7 +18,6 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.function.Function;
-import java.util.function.ToDoubleFunction;
 import java.util.regex.Pattern;
 
 /** The {@code table} command. */
@@ -33,8 +32,6 @@ import java.util.regex.Pattern;
 final class Table implements Callable<Integer> {
     /** New servers have yet to compile their code. */
     private static final int FIRST_WARM_UP_FACTOR = 5;
-
-    private static final ToDoubleFunction<Turn> RATE = turn -> turn.outcome().perSecond();
 
     @Spec private @Nullable CommandSpec command;
 
@@ -135,7 +132,7 @@ final class Table implements Callable<Integer> {
     }
 
     static String markdown(Row row, List<Round> measured) {
-        Spread ratio = Spread.of(measured.stream().mapToDouble(round -> round.ratio(RATE)));
+        Spread ratio = Spread.of(measured.stream().mapToDouble(round -> round.ratio(Table::rate)));
         long failed =
                 measured.stream()
                         .mapToLong(round ->
@@ -150,10 +147,14 @@ final class Table implements Callable<Integer> {
                 "| %s | %s | %,.0f | %,.0f | %.1f | %s |",
                 row.name(),
                 ratio,
-                Spread.of(measured.stream().map(Round::a).mapToDouble(RATE)).median(),
-                Spread.of(measured.stream().map(Round::b).mapToDouble(RATE)).median(),
+                Spread.of(measured.stream().map(Round::a).mapToDouble(Table::rate)).median(),
+                Spread.of(measured.stream().map(Round::b).mapToDouble(Table::rate)).median(),
                 row.target(),
                 ratio.median() >= row.target() ? "met" : "missed");
+    }
+
+    private static double rate(Turn turn) {
+        return turn.outcome().perSecond();
     }
 
     private void stopServers() {

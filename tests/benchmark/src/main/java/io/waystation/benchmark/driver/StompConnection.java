@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.net.Socket;
 import java.util.Objects;
+import java.util.function.Predicate;
 
 /**
  * The part of STOMP 1.2 that the loads need. Headers are lines that end with a line feed, and
@@ -72,12 +73,25 @@ final class StompConnection implements AutoCloseable {
         expect("RECEIPT");
     }
 
-    void acknowledge(Frame message) throws IOException {
-        write("ACK", "id:" + Objects.requireNonNull(message.header("ack")) + "\n");
+    /**
+     * Receives and acknowledges messages up to the last one, and returns their number after the
+     * broker has processed the acknowledgements.
+     */
+    long consume(String queue, Predicate<Frame> isLast) throws IOException {
+        write("SUBSCRIBE", "id:1\nack:client-individual\ndestination:" + queue + "\n");
+        long count = 0;
+        Frame message;
+        do {
+            message = expect("MESSAGE");
+            write("ACK", "id:" + Objects.requireNonNull(message.header("ack")) + "\n");
+            count++;
+        } while (!isLast.test(message));
+        confirm("UNSUBSCRIBE", "id:1\n");
+        return count;
     }
 
     /** Reads the next frame, and fails if it has another command. */
-    Frame expect(String command) throws IOException {
+    private Frame expect(String command) throws IOException {
         String text = readToZero().stripLeading();
         if (!text.startsWith(command + "\n")) {
             throw new IOException("Expected " + command + ", but got " + text);
@@ -105,11 +119,10 @@ final class StompConnection implements AutoCloseable {
         }
     }
 
-    /** Returns after the broker has processed all earlier frames. */
     @Override
     public void close() throws IOException {
         try (socket) {
-            confirm("DISCONNECT", "");
+            write("DISCONNECT", "");
         }
     }
 }

@@ -15,6 +15,7 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /** Senders that wait for receipts, and a receiver with {@code client-individual}. */
 public final class StompDriver implements Driver {
@@ -47,11 +48,7 @@ public final class StompDriver implements Driver {
     private void empty(String queue, long expected) throws IOException {
         try (StompConnection connection = new StompConnection(target)) {
             connection.sendAndWait(queue, "marker:end\n", bodies.next());
-            connection.write("SUBSCRIBE", "id:1\nack:auto\ndestination:" + queue + "\n");
-            long count = 0;
-            while (connection.expect("MESSAGE").header("marker") == null) {
-                count++;
-            }
+            long count = connection.consume(queue, message -> message.header("marker") != null) - 1;
             if (count != expected) {
                 throw new IOException(queue + " had " + count + " messages instead of " + expected);
             }
@@ -130,16 +127,12 @@ public final class StompDriver implements Driver {
         }
 
         private Outcome receive(int count) throws IOException {
-            long startNs;
             try (StompConnection connection = new StompConnection(target)) {
-                startNs = System.nanoTime();
-                connection.write(
-                        "SUBSCRIBE", "id:1\nack:client-individual\ndestination:" + queue + "\n");
-                for (int i = 0; i < count; i++) {
-                    connection.acknowledge(connection.expect("MESSAGE"));
-                }
+                AtomicInteger left = new AtomicInteger(count);
+                long startNs = System.nanoTime();
+                return Outcome.since(
+                        startNs, connection.consume(queue, _ -> left.decrementAndGet() == 0));
             }
-            return Outcome.since(startNs, count);
         }
 
         @Override
