@@ -60,6 +60,7 @@ final class Table implements Callable<Integer> {
     private final Slot ours = new Slot(Row.Pairing::ours);
     private final Slot theirs = new Slot(Row.Pairing::theirs);
     private List<Row> rows = List.of();
+    private volatile boolean isExiting;
 
     public static void main(String[] arguments) {
         Compare.prepareProcess();
@@ -80,11 +81,16 @@ final class Table implements Callable<Integer> {
                 "| peer/client/mode/bytes | ratio (range) | ours, msg/s | peer, msg/s | target |"
                         + " result |");
         out.println("|---|---|---|---|---|---|");
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> isExiting = true));
         int exitCode = 0;
         for (Row row : rows) {
             try {
                 out.println(markdown(row, measure(row)));
             } catch (Exception | LinkageError e) {
+                if (isExiting) {
+                    // A signal has killed the servers. New ones would outlive this process.
+                    return 1;
+                }
                 e.printStackTrace();
                 String reason = e.toString().lines().findFirst().orElseThrow().replace('|', '/');
                 out.printf(

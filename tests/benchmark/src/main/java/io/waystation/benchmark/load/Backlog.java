@@ -4,11 +4,10 @@ import java.time.Duration;
 
 /** Sizes each backlog by the rate of the previous turn, so that a turn lasts about as asked. */
 public final class Backlog {
-    private static final int FIRST_PER_SECOND = 1_000;
-    private static final int MIN = 100;
+    private static final int MIN = 16;
 
     private final Bodies bodies;
-    private double perSecond = FIRST_PER_SECOND;
+    private double perSecond;
     private int size;
 
     /** Consumes a given number of messages. */
@@ -18,6 +17,7 @@ public final class Backlog {
 
     public Backlog(Bodies bodies) {
         this.bodies = bodies;
+        perSecond = bodies.transactionSize();
     }
 
     /** Chooses the size for the next turn, and returns it. */
