@@ -65,8 +65,8 @@ final class Compare {
 
     static void prepareProcess() {
         Deployment.killNodesOnExit();
-        // Qpid JMS logs each connection.
-        Logger.getLogger("").setLevel(Level.WARNING);
+        // Qpid JMS logs each connection, and ActiveMQ's client warns of each that starts late.
+        Logger.getLogger("").setLevel(Level.SEVERE);
     }
 
     private static int execute(List<String> arguments) {
