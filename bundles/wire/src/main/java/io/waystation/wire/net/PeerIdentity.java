@@ -76,7 +76,7 @@ final class PeerIdentity {
 
     private void authenticate() throws SSLException {
         PeerCheck.Factory checks = options.peerChecks();
-        if (checks != null) {
+        if (checks != null && !(channel instanceof Pipe)) {
             SslHandler tls = channel.pipeline().get(SslHandler.class);
             PeerCheck created = checks.create(connection, tls == null ? null : tls.engine());
             user = created.authenticate();

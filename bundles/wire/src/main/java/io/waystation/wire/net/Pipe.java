@@ -75,7 +75,6 @@ final class Pipe extends AbstractChannel {
         while (isOpen && peer.isOpen && peer.wantsRead && written != null && !written.isEmpty()) {
             ByteBuf bytes = (ByteBuf) written.current();
             if (!bytes.isReadable()) {
-                // TLS writes nothing at each flush, and each read ends with a flush.
                 written.remove();
                 continue;
             }

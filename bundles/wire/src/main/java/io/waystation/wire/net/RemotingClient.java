@@ -102,7 +102,7 @@ public final class RemotingClient implements AutoCloseable {
 
     /**
      * Like {@link #connect}, but reaches a server of this process without a socket, which saves
-     * four system calls per request.
+     * four system calls per request. Such a connection has no TLS, and passes no {@link PeerCheck}.
      */
     public CompletableFuture<RemotingChannel> connectDirectly(
             InetSocketAddress address, int timeoutMs) {
@@ -216,7 +216,8 @@ public final class RemotingClient implements AutoCloseable {
     }
 
     private void initialize(Channel channel, InetSocketAddress address, int timeoutMs) {
-        SslHandler tls = options.clientTls(channel.alloc(), address);
+        SslHandler tls =
+                channel instanceof Pipe ? null : options.clientTls(channel.alloc(), address);
         if (tls != null) {
             if (options.connectAwaitsHandshake()) {
                 tls.setHandshakeTimeoutMillis(Math.max(timeoutMs, HANDSHAKE_TIMEOUT_MS_MIN));

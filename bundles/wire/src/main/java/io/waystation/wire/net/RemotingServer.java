@@ -154,6 +154,10 @@ public final class RemotingServer implements AutoCloseable {
         Connection connection = new Connection(channel, handler, options, logLimiter, budget);
         connections.add(connection);
         channel.closeFuture().addListener(done -> connections.remove(connection));
+        if (channel instanceof Pipe) {
+            channel.pipeline().addLast(connection);
+            return;
+        }
         channel.pipeline().addLast(new ResetOnCrash(), new ProxyHeader(options.trustedProxies()));
         HealthCheck check = options.healthCheck();
         if (check != null) {

@@ -30,6 +30,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
+import javax.net.ssl.SSLPeerUnverifiedException;
+
 @Timeout(60)
 final class PipeTest {
     @AutoClose private final IoThreads threads = new IoThreads("pipes", 1);
@@ -100,6 +102,36 @@ final class PipeTest {
         second.get().get();
 
         assertEquals(List.of(7, 1, 2, 3), lengths);
+    }
+
+    @Test
+    void aPipeNeedsNeitherTlsNorACertificate() throws Exception {
+        PeerCheck refusal =
+                () -> {
+                    throw new SSLPeerUnverifiedException("no certificate");
+                };
+        RemotingOptions strict =
+                new RemotingOptions()
+                        .tls(TlsOptions.systemTrust())
+                        .peerChecks((_, _) -> refusal, _ -> () -> {});
+        try (RemotingServer secured =
+                        RemotingServer.start(
+                                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+                                threads,
+                                (from, request) ->
+                                        from.respond(
+                                                request.response(ResponseCode.SUCCESS)
+                                                        .add("length", 1)),
+                                strict);
+                RemotingClient gateway = new RemotingClient(threads, new RequestRouter(), strict)) {
+            secured.advertiseAs(secured.address().getHostString(), secured.address().getPort());
+
+            channel = gateway.connectDirectly(secured.address(), 1_000).get();
+            assertEquals(1, send(1).get());
+
+            channel = client.connect(secured.address(), 1_000).get();
+            assertThrows(ExecutionException.class, () -> send(1).get());
+        }
     }
 
     @Test
