@@ -41,7 +41,8 @@ final class FieldType<T> {
     static final FieldType<List<JmsFields>> RECORDS =
             listOf(
                     new FieldType<JmsFields>(
-                            (fields, out) -> fields.encodeTo(out), in -> JmsFields.read(in, true)));
+                            (fields, out) -> fields.encodeTo(out),
+                            in -> JmsFields.read(in, true, null)));
 
     final BiConsumer<T, Encoding> encoder;
     private final Function<ByteBuffer, T> decoder;

@@ -35,8 +35,13 @@ public final class JmsFields {
      * the buffer.
      */
     public static JmsFields decodeFrom(ByteBuffer in) {
+        return decodeWithout(null, in);
+    }
+
+    /** Decodes like {@link #decodeFrom}, but leaves one field out, and so does not copy it. */
+    public static JmsFields decodeWithout(@Nullable JmsField<?> omitted, ByteBuffer in) {
         try {
-            return read(in, false);
+            return read(in, false, omitted);
         } catch (BufferUnderflowException e) {
             throw JmsError.INVALID_REQUEST.exception("A JMS field is truncated");
         }
@@ -63,12 +68,12 @@ public final class JmsFields {
         }
     }
 
-    static JmsFields read(ByteBuffer in, boolean isNested) {
+    static JmsFields read(ByteBuffer in, boolean isNested, @Nullable JmsField<?> omitted) {
         JmsFields result = new JmsFields();
         while (in.hasRemaining()) {
             JmsField<?> field = JmsField.of(in.get() & 0xFF);
             int end = FieldType.endOfSized(in);
-            if (field == null) {
+            if (field == null || field == omitted) {
                 in.position(end);
                 continue;
             }

@@ -19,9 +19,11 @@ import io.waystation.spi.log.EntryKind;
 
 import org.jspecify.annotations.Nullable;
 
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 
 /**
  * Gives the JMS service access to the group's log and state. {@link #post} is thread-safe; the
@@ -123,10 +125,16 @@ public final class JmsLog {
 
     /** Reads a payload like {@link #readPayload(long)}, with a reader from {@link #openEntries}. */
     public static byte @Nullable [] readPayload(EntryReader entries, long position) {
-        List<byte[]> found = new ArrayList<>(1);
+        return readPayload(entries, position, EntryCodec::bytes);
+    }
+
+    /** Decodes a payload in place, or returns null. The result must not refer to the buffer. */
+    public static <T> @Nullable T readPayload(
+            EntryReader entries, long position, Function<ByteBuffer, T> decoder) {
+        List<T> found = new ArrayList<>(1);
         try {
             entries.entryAt(
-                    position, EntryKind.JMS_PAYLOAD, body -> found.add(EntryCodec.bytes(body)));
+                    position, EntryKind.JMS_PAYLOAD, body -> found.add(decoder.apply(body)));
         } catch (WaystationException e) {
             if (e.category() != WaystationException.Category.ERROR) {
                 throw e;

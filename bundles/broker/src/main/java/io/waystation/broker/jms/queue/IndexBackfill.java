@@ -79,12 +79,7 @@ public final class IndexBackfill {
             order = message.order() + 1;
             if (message.keys().isUnknown()) {
                 budget.spend(Math.min(message.bytes(), JmsProtocol.CHUNK_BYTES_MAX));
-                byte[] payload = committed.payload(message.payload());
-                found.put(
-                        message.order(),
-                        payload == null
-                                ? IndexKeys.UNKNOWN
-                                : IndexKeys.of(JmsFields.decode(payload)));
+                found.put(message.order(), keysOf(message, committed));
             }
         }
         Progress next =
@@ -92,6 +87,13 @@ public final class IndexBackfill {
                         ? new Progress(from.enabledAt(), id + 1, 0)
                         : new Progress(from.enabledAt(), id, order);
         return () -> apply(id, found, next);
+    }
+
+    private static IndexKeys keysOf(QueuedMessage message, CommittedRows committed) {
+        try (CommittedRows.Headers headers = committed.openHeaders()) {
+            JmsFields envelope = headers.of(message.payload());
+            return envelope == null ? IndexKeys.UNKNOWN : IndexKeys.of(envelope);
+        }
     }
 
     private void apply(long id, Map<Long, IndexKeys> found, Progress next) {

@@ -169,7 +169,11 @@ public record QueuedMessage(
 
     /** Decodes this message's stored envelope, with the changes of {@link #annotate}. */
     JmsFields envelope(byte[] stored) {
-        JmsFields envelope = JmsFields.decode(stored);
+        return amend(JmsFields.decode(stored));
+    }
+
+    /** Adds what this message's row says to its stored envelope. */
+    JmsFields amend(JmsFields envelope) {
         if (deadLetter != null) {
             deadLetter.addTo(envelope);
         }

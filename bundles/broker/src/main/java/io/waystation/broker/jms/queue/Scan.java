@@ -2,9 +2,11 @@ package io.waystation.broker.jms.queue;
 
 import io.waystation.broker.jms.selector.Selector;
 import io.waystation.broker.jms.store.CommittedRows;
+import io.waystation.broker.jms.store.CommittedRows.Headers;
 import io.waystation.broker.jms.store.Row;
 import io.waystation.broker.jms.store.RowSource;
 import io.waystation.broker.jms.store.Table;
+import io.waystation.wire.jms.JmsFields;
 import io.waystation.wire.jms.JmsProtocol;
 
 import org.jspecify.annotations.Nullable;
@@ -89,7 +91,7 @@ record Scan(
     }
 
     /** Examines every message, until the budget is spent. */
-    Result walk(CommittedRows rows, WorkBudget budget) {
+    Result walk(CommittedRows rows, Headers headers, WorkBudget budget) {
         List<Match> matches = new ArrayList<>();
         Position next = from;
         List<Match> page;
@@ -100,14 +102,14 @@ record Scan(
                     return new Result(matches, next);
                 }
                 next = candidate.position.next();
-                examine(candidate, rows, budget, matches);
+                examine(candidate, headers, budget, matches);
             }
         } while (page.size() == PAGE_ROWS);
         return new Result(matches, null);
     }
 
     /** Examines the available messages that the index lists under the selector's keys. */
-    Result lookUp(CommittedRows rows, WorkBudget budget) {
+    Result lookUp(CommittedRows rows, Headers headers, WorkBudget budget) {
         IndexLookup lookup = new IndexLookup(rows, subscription, selector, from.order);
         List<Match> matches = new ArrayList<>();
         while (lookup.hasNext() && !budget.isSpent() && matches.size() < matchesMax) {
@@ -115,15 +117,14 @@ record Scan(
             if (message == null) {
                 budget.spend(0);
             } else {
-                examine(Match.available(message), rows, budget, matches);
+                examine(Match.available(message), headers, budget, matches);
             }
         }
         long next = lookup.position();
         return new Result(matches, next == Cursor.END ? null : Position.available(next));
     }
 
-    private void examine(
-            Match candidate, CommittedRows rows, WorkBudget budget, List<Match> matches) {
+    private void examine(Match candidate, Headers headers, WorkBudget budget, List<Match> matches) {
         QueuedMessage message = candidate.message;
         if (skippedGroups.contains(message.group()) || !selector.mayMatch(message.keys())) {
             budget.spend(0);
@@ -135,10 +136,10 @@ record Scan(
             budget.spend(
                     Math.min(message.bytes(), JmsProtocol.CHUNK_BYTES_MAX)
                             + selector.text().length());
-            byte[] payload = rows.payload(message.payload());
-            if (payload == null) {
+            JmsFields stored = headers.of(message.payload());
+            if (stored == null) {
                 matches.add(new Match(candidate.position, message, false));
-            } else if (selector.matches(message.envelope(payload), message.deliveryCount())) {
+            } else if (selector.matches(message.amend(stored), message.deliveryCount())) {
                 matches.add(candidate);
             }
         }

@@ -6,6 +6,7 @@ import io.waystation.broker.jms.queue.Scan.Result;
 import io.waystation.broker.jms.selector.Selector;
 import io.waystation.broker.jms.store.BackgroundReads;
 import io.waystation.broker.jms.store.BackgroundReads.Lane;
+import io.waystation.broker.jms.store.CommittedRows;
 import io.waystation.broker.jms.store.Payloads;
 import io.waystation.broker.jms.store.Row;
 import io.waystation.broker.jms.store.Rows;
@@ -110,11 +111,13 @@ final class Scans {
             Consumer<Result> onResult) {
         return committed -> {
             WorkBudget budget = isLong ? new WorkBudget(LONG_SLICE_BYTES) : new WorkBudget();
-            Result result =
-                    isIndexed && !scan.from().isScheduled()
-                            ? scan.lookUp(committed, budget)
-                            : scan.walk(committed, budget);
-            return () -> onResult.accept(verified(subscription, scan, result));
+            try (CommittedRows.Headers headers = committed.openHeaders()) {
+                Result result =
+                        isIndexed && !scan.from().isScheduled()
+                                ? scan.lookUp(committed, headers, budget)
+                                : scan.walk(committed, headers, budget);
+                return () -> onResult.accept(verified(subscription, scan, result));
+            }
         };
     }
 

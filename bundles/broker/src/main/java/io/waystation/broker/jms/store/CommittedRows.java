@@ -1,6 +1,9 @@
 package io.waystation.broker.jms.store;
 
 import io.waystation.broker.group.jms.JmsLog;
+import io.waystation.internal.store.EntryReader;
+import io.waystation.wire.jms.JmsField;
+import io.waystation.wire.jms.JmsFields;
 
 import org.jspecify.annotations.Nullable;
 
@@ -29,10 +32,34 @@ public final class CommittedRows implements RowSource {
         return found;
     }
 
-    /** Returns a payload, or null if it is damaged, deleted or just being relocated. */
-    public byte @Nullable [] payload(long id) {
-        byte[] original = log.readPayload(id);
-        Row moved = original == null ? get(Table.RELOCATED.key(id)) : null;
-        return moved == null ? original : log.readPayload(moved.number());
+    /** Opens a reader for the headers of many messages. It is confined to the calling thread. */
+    public Headers openHeaders() {
+        return new Headers(log.openEntries());
+    }
+
+    /** Reads envelopes without their bodies. */
+    public final class Headers implements AutoCloseable {
+        private final EntryReader entries;
+
+        private Headers(EntryReader entries) {
+            this.entries = entries;
+        }
+
+        /** Returns null if the payload is damaged, deleted or just being relocated. */
+        public @Nullable JmsFields of(long payload) {
+            JmsFields original = at(payload);
+            Row moved = original == null ? get(Table.RELOCATED.key(payload)) : null;
+            return moved == null ? original : at(moved.number());
+        }
+
+        private @Nullable JmsFields at(long position) {
+            return JmsLog.readPayload(
+                    entries, position, bytes -> JmsFields.decodeWithout(JmsField.BODY, bytes));
+        }
+
+        @Override
+        public void close() {
+            entries.close();
+        }
     }
 }
