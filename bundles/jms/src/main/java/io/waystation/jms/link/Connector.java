@@ -65,6 +65,12 @@ final class Connector implements AutoCloseable {
     private static final long AVOID_NS = TimeUnit.SECONDS.toNanos(5);
     private static final long MASTER_ID = 0;
 
+    /** How long a lookup also serves the new connections of this process. */
+    private static final long LOOKUP_VALID_NS = TimeUnit.SECONDS.toNanos(1);
+
+    private static volatile @Nullable Lookup latest;
+
+    private final String cluster;
     private final RemotingClient client;
     private final TlsOptions tls;
     private final Optional<Credentials> credentials;
@@ -79,6 +85,19 @@ final class Connector implements AutoCloseable {
 
     private boolean avoidsBalancer;
 
+    private static final class Lookup {
+        final String cluster;
+        final String master;
+        final @Nullable String balancer;
+        final long timeNs = System.nanoTime();
+
+        Lookup(String cluster, String master, @Nullable String balancer) {
+            this.cluster = cluster;
+            this.master = master;
+            this.balancer = balancer;
+        }
+    }
+
     /**
      * Creates a connector.
      *
@@ -92,6 +111,7 @@ final class Connector implements AutoCloseable {
             throws JMSException {
         this.isOverdue = isOverdue;
         this.credentials = credentials;
+        cluster = url.toString();
         tls = url.tls();
         nameServers = new ArrayList<>(url.nameServers());
         Collections.shuffle(nameServers);
@@ -103,6 +123,21 @@ final class Connector implements AutoCloseable {
                         .credentials(() -> credentials)
                         .tls(tls);
         client = new RemotingClient(SharedIoThreads.acquire(), handler, options);
+    }
+
+    /**
+     * Returns the master that another connection has just looked up, or an empty string. That
+     * halves the sockets of an application which connects for each message.
+     */
+    String recentMaster() {
+        Lookup lookup = latest;
+        if (lookup == null
+                || !lookup.cluster.equals(cluster)
+                || System.nanoTime() - lookup.timeNs > LOOKUP_VALID_NS) {
+            return "";
+        }
+        balancer = lookup.balancer;
+        return lookup.master;
     }
 
     /**
@@ -170,6 +205,7 @@ final class Connector implements AutoCloseable {
             String master = group.addresses().get(MASTER_ID);
             if (master != null) {
                 balancer = group.publishedAddress();
+                latest = new Lookup(cluster, master, balancer);
                 return master;
             }
         }

@@ -47,7 +47,7 @@ public final class LinkSupervisor {
     private final String user;
     private final boolean needsVendorSyntax;
     private final CountDownLatch stopped = new CountDownLatch(1);
-    private String master = "";
+    private String master;
 
     /**
      * True if the next connection attempt can skip the name server lookup and reuse the master's
@@ -77,6 +77,8 @@ public final class LinkSupervisor {
         this.needsVendorSyntax = needsVendorSyntax;
         user = credentials.map(Credentials::accessKey).orElse("");
         connector = new Connector(url, credentials, link::onBrokerRequest, this::mustStopWaiting);
+        master = connector.recentMaster();
+        isMasterKnown = !master.isEmpty();
         outageStartNs = System.nanoTime();
         outageLimitMs = url.connectTimeoutMs();
     }
