@@ -63,22 +63,15 @@ final class MessageSender {
         if (message == null) {
             throw new MessageFormatException("The message must not be null");
         }
-        boolean hasTemporary = false;
-        for (JmsAddress target : targets) {
-            hasTemporary |= target.isTemporary();
-            if (work.isTransacted()) {
+        if (work.isTransacted()) {
+            for (JmsAddress target : targets) {
                 connection.destinations.verify(target);
             }
         }
         JmsFields envelope = envelope(message, destination, parsed, options);
         Waiting waiting = completion == null ? waitingFor(message) : Waiting.NEVER;
-        // Other sends are spared, because a pool may have lent the session to unrelated code.
-        if (waiting == Waiting.IF_NEEDED
-                && work.credit.hasFailure()
-                && !asyncSends.isInListener()) {
-            // One exception then stands for all sends that were unconfirmed.
-            asyncSends.awaitBefore("send");
-            work.credit.throwFailure();
+        if (waiting == Waiting.IF_NEEDED) {
+            throwFailureOnCredit();
         }
         byte[] body = envelope.get(JmsField.BODY, new byte[0]);
         checkSize("body", body.length, JmsProtocol.BODY_BYTES_MAX);
@@ -91,26 +84,40 @@ final class MessageSender {
         }
         List<byte[]> copies = new ArrayList<>(targets.size());
         for (JmsAddress target : targets) {
-            copies.add(
-                    encode(
-                            MessageCodec.address(envelope, message, target),
-                            body.length,
-                            targets.size()));
+            JmsFields addressed = MessageCodec.address(envelope, message, target);
+            copies.add(encode(addressed, body.length, targets.size()));
         }
-        int bytes = copies.get(0).length * copies.size();
+        submit(message, copies, targets, waiting, completion);
+    }
+
+    /** Persistent sends are spared, because a pool may have lent the session to unrelated code. */
+    private void throwFailureOnCredit() throws JMSException {
+        if (work.credit.hasFailure() && !asyncSends.isInListener()) {
+            // One exception then stands for all sends that were unconfirmed.
+            asyncSends.awaitBefore("send");
+            work.credit.throwFailure();
+        }
+    }
+
+    private void submit(
+            Message message,
+            List<byte[]> copies,
+            List<JmsAddress> targets,
+            Waiting waiting,
+            @Nullable CompletionListener completion)
+            throws JMSException {
         SendCredit.Claim claim =
                 waiting == Waiting.IF_NEEDED && mayUseCredit(targets)
                         ? work.credit.claim(targets.get(0))
                         : null;
         boolean isCredited = claim != null && claim.isCovered;
         boolean awaits = waiting != Waiting.NEVER && !isCredited;
-        // A send to a temporary destination is not buffered until the commit. If the destination's
-        // owner has disconnected, only this send then fails, not the whole transaction.
-        JmsExceptions.Action confirmation = work.send(copies, !hasTemporary, awaits, claim);
+        JmsExceptions.Action confirmation = work.send(copies, mayBuffer(targets), awaits, claim);
         if (awaits || work.isTransacted()) {
             confirmation.run();
             confirmation = () -> {};
         }
+        int bytes = copies.get(0).length * copies.size();
         // The application may reuse the message, which then has another id.
         String id = message.getJMSMessageID();
         if (completion != null) {
@@ -124,6 +131,14 @@ final class MessageSender {
                     () -> {},
                     e -> connection.lateFailures.add("The send of " + id, e));
         }
+    }
+
+    /**
+     * A send to a temporary destination is not buffered until the commit. If the destination's
+     * owner has disconnected, only this send then fails, not the whole transaction.
+     */
+    private boolean mayBuffer(List<JmsAddress> targets) {
+        return work.isTransacted() && targets.stream().noneMatch(JmsAddress::isTemporary);
     }
 
     private Waiting waitingFor(Message stamped) throws JMSException {

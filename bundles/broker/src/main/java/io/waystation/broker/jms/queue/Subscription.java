@@ -57,6 +57,10 @@ public final class Subscription {
     List<DestinationPattern> sources = List.of();
     int consumers;
 
+    // The room that the latest grant of credit has counted on.
+    private long promisedMessages;
+    private long promisedBytes;
+
     /** The value of the {@code OFFLINE} row, or 0 if there is none. */
     long offlineSinceMs;
 
@@ -218,6 +222,21 @@ public final class Subscription {
      */
     public boolean acceptsAsExcess(long messages, long bytes) {
         return hasRoomFor(messages - EXCESS_MESSAGES_MAX, bytes - EXCESS_BYTES_MAX);
+    }
+
+    /** Notes how much may arrive on credit, even if the limits are lowered meanwhile. */
+    public void promise(long messages, long bytes) {
+        promisedMessages = messages;
+        promisedBytes = bytes;
+    }
+
+    /** Takes a part of the promised room, and returns false if too little is left. */
+    public boolean takePromised(long messages, long bytes) {
+        boolean isCovered = messages <= promisedMessages && bytes <= promisedBytes;
+        if (isCovered) {
+            promise(promisedMessages - messages, promisedBytes - bytes);
+        }
+        return isCovered;
     }
 
     /** Returns whether the committed messages exceed the destination's limits. */

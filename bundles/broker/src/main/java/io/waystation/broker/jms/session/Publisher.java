@@ -81,13 +81,19 @@ final class Publisher {
      *
      * @param blockedMs how long the sender has waited for room; the maximum if it cannot wait
      */
-    private record Terms(long blockedMs, boolean mustWait, boolean mayExceed, boolean isUnlimited) {
-        static final Terms NO_WAIT = new Terms(Long.MAX_VALUE, false, false, false);
+    private record Terms(
+            long blockedMs,
+            boolean mustWait,
+            boolean isCredited,
+            boolean mayExceed,
+            boolean isUnlimited) {
+        static final Terms NO_WAIT = new Terms(Long.MAX_VALUE, false, false, false, false);
 
         static Terms of(ClientConnection sender, JmsFields request) {
             return new Terms(
                     request.get(JmsField.BLOCKED_MS, Long.MAX_VALUE),
                     isUnheard(request),
+                    request.is(JmsField.CREDITED),
                     request.is(JmsField.CREDITED)
                             || (sender.holder != 0 && request.is(JmsField.MAY_EXCEED)),
                     request.is(JmsField.UNLIMITED));
@@ -384,7 +390,8 @@ final class Publisher {
         target.destination().quota().requireRoom(demand.bytes);
         if (terms.isUnlimited
                 || target.accepts(demand.messages, demand.bytes)
-                || (terms.mayExceed && target.acceptsAsExcess(demand.messages, demand.bytes))) {
+                || (terms.mayExceed && target.acceptsAsExcess(demand.messages, demand.bytes))
+                || (terms.isCredited && target.takePromised(demand.messages, demand.bytes))) {
             return;
         }
         boolean couldFit = target.couldHold(demand.messages, demand.bytes);

@@ -80,18 +80,19 @@ final class SendCredits {
                 1L
                         + holders.getOrDefault(address, Set.of()).size()
                         + formerHolders.getOrDefault(address, Set.of()).size();
-        boolean isGranted = destination != null && hasRoom(destination, sessions);
+        boolean isGranted = destination != null && promiseRoom(destination, sessions);
         if (isGranted) {
             holders.computeIfAbsent(address, _ -> new HashSet<>()).add(holder);
         }
         return isGranted;
     }
 
-    private boolean hasRoom(Destination destination, long sessions) {
+    private boolean promiseRoom(Destination destination, long sessions) {
         long messages = sessions * JmsProtocol.UNCONFIRMED_SENDS_MAX;
         // A session waits only after the send that has filled its window.
         long bytes = sessions * (JmsProtocol.UNCONFIRMED_BYTES_MAX + JmsProtocol.REQUEST_BYTES_MAX);
-        for (Subscription target : store.catalog().sources().recipients(destination)) {
+        var targets = store.catalog().sources().recipients(destination);
+        for (Subscription target : targets) {
             // How near a linked topic is to its quota is not known here.
             if (!target.accepts(messages, bytes)
                     || storage.refusalOf(target) != null
@@ -99,6 +100,10 @@ final class SendCredits {
                 return false;
             }
         }
-        return store.payloads().hasRoom(bytes);
+        if (!store.payloads().hasRoom(bytes)) {
+            return false;
+        }
+        targets.forEach(target -> target.promise(messages, bytes));
+        return true;
     }
 }
