@@ -32,6 +32,7 @@ record JmsDrainLoad(
     private static final int SESSIONS = 8;
     private static final int SENDERS = 16;
     private static final int SUBSCRIBERS = 20;
+    private static final int PER_LISTENER = 5;
     private static final Handler IGNORE = (_, _) -> {};
 
     /** What a listener does with a message. */
@@ -41,6 +42,13 @@ record JmsDrainLoad(
 
     private JmsDrainLoad(JmsQueue queue, IntConsumer fill, Drain drain) {
         this(queue, new Backlog(queue.bodies()), fill, drain, _ -> {});
+    }
+
+    /** Gives the backlog at least the size of that many of the transactions that fill it. */
+    private Workload atLeast(int transactions) {
+        Backlog larger =
+                new Backlog(queue.bodies(), transactions * queue.bodies().transactionSize());
+        return new JmsDrainLoad(queue, larger, fill, drain, verify);
     }
 
     static Workload transacted(JmsQueue queue, int transactionSize) {
@@ -60,7 +68,7 @@ record JmsDrainLoad(
 
     static Workload automatic(JmsQueue queue, int listeners, int connections) {
         Drain drain = listen(queue, JMSContext.AUTO_ACKNOWLEDGE, listeners, connections, IGNORE);
-        return new JmsDrainLoad(queue, queue::fill, drain);
+        return new JmsDrainLoad(queue, queue::fill, drain).atLeast(listeners * PER_LISTENER);
     }
 
     static Workload acknowledgingEach(JmsQueue queue) {
@@ -83,7 +91,7 @@ record JmsDrainLoad(
                         SESSIONS,
                         i -> "part = " + i,
                         IGNORE);
-        return new JmsDrainLoad(queue, fill, drain);
+        return new JmsDrainLoad(queue, fill, drain).atLeast(SESSIONS * PER_LISTENER);
     }
 
     /** Listeners move each message to another queue, in a transaction of its own. */
@@ -105,7 +113,8 @@ record JmsDrainLoad(
 
     /** Has no backlog: a sender publishes during the turn. The rate counts deliveries. */
     static Workload publishing(JmsQueue queue, String topicName) {
-        return new JmsDrainLoad(queue, _ -> {}, count -> publish(queue, topicName, count));
+        return new JmsDrainLoad(queue, _ -> {}, count -> publish(queue, topicName, count))
+                .atLeast(1);
     }
 
     private static Outcome publish(JmsQueue queue, String topicName, int count) {

@@ -7,6 +7,7 @@ public final class Backlog {
     private static final int MIN = 16;
 
     private final Bodies bodies;
+    private final int min;
     private double perSecond;
     private int size;
 
@@ -16,13 +17,19 @@ public final class Backlog {
     }
 
     public Backlog(Bodies bodies) {
+        this(bodies, MIN);
+    }
+
+    /** With many consumers, a turn below the given size would measure only their start. */
+    public Backlog(Bodies bodies, int min) {
         this.bodies = bodies;
+        this.min = min;
         perSecond = bodies.transactionSize();
     }
 
     /** Chooses the size for the next turn, and returns it. */
     public int resize(Duration length) {
-        size = Math.clamp((long) (perSecond * length.toMillis() / 1_000), MIN, bodies.backlogMax());
+        size = Math.clamp((long) (perSecond * length.toMillis() / 1_000), min, bodies.backlogMax());
         return size;
     }
 
