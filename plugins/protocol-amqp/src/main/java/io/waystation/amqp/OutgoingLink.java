@@ -171,8 +171,15 @@ final class OutgoingLink implements LinkHandler, QueueConsumer.Listener, Outbox.
             transfer.disposition(state, true);
         } else {
             Settlement outcome = settlement;
+            boolean isUnawaited =
+                    outcome.outcome() == Outcome.ACCEPTED && transfer.isRemotelySettled();
             client.after(
-                    client.order.acknowledge(null, () -> outcome.apply(client.queues, sent.id)),
+                    client.order.acknowledge(
+                            null,
+                            () ->
+                                    isUnawaited
+                                            ? client.queues.acceptUnawaited(sent.id)
+                                            : outcome.apply(client.queues, sent.id)),
                     _ -> confirm(transfer, state),
                     this::fail);
         }

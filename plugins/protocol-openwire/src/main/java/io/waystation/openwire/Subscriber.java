@@ -254,7 +254,9 @@ final class Subscriber implements Reader, QueueConsumer.Listener {
             // The application still waits, and the client does not pull again.
             pull(pullTimeoutMs);
         }
-        return settle(outcome, cause, range);
+        return outcome == Outcome.ACCEPTED && !ack.isResponseRequired() && !range.isEmpty()
+                ? client.queues().acceptUnawaited(idsOf(range))
+                : settle(outcome, cause, range);
     }
 
     private void returnCredit(List<Dispatched.Entry> range) {
@@ -316,8 +318,14 @@ final class Subscriber implements Reader, QueueConsumer.Listener {
 
     private CompletionStage<Void> settle(
             Outcome outcome, String reason, List<Dispatched.Entry> entries) {
+        return entries.isEmpty()
+                ? Client.DONE
+                : client.queues().settle(outcome, reason, idsOf(entries));
+    }
+
+    private static long[] idsOf(List<Dispatched.Entry> entries) {
         long[] ids = new long[entries.size()];
         Arrays.setAll(ids, i -> entries.get(i).id);
-        return ids.length == 0 ? Client.DONE : client.queues().settle(outcome, reason, ids);
+        return ids;
     }
 }

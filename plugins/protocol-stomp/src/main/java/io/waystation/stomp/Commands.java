@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
@@ -185,9 +186,10 @@ final class Commands {
             return Client.DONE;
         }
         subscription.forget(deliveries);
-        return client.settle(
-                isAccepted ? Outcome.ACCEPTED : Outcome.FAILED,
-                deliveries.keySet().stream().mapToLong(Long::longValue));
+        LongStream ids = deliveries.keySet().stream().mapToLong(Long::longValue);
+        return isAccepted && frame.find("receipt") == null
+                ? client.queues().acceptUnawaited(ids.toArray())
+                : client.settle(isAccepted ? Outcome.ACCEPTED : Outcome.FAILED, ids);
     }
 
     /** Returns the subscription that waits for an ACK or NACK, or null. */

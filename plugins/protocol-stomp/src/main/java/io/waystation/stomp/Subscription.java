@@ -183,7 +183,7 @@ final class Subscription implements QueueConsumer.Listener {
 
     private void onWritten(long number, boolean isSuccess) {
         if (isSuccess) {
-            client.reportFailureOf(client.settle(Outcome.ACCEPTED, LongStream.of(number)));
+            client.reportFailureOf(client.queues().acceptUnawaited(number));
             consumer.grant(1);
         }
     }

@@ -15,6 +15,7 @@ import io.waystation.spi.WaystationException;
 import io.waystation.spi.env.NodeEnvironment;
 import io.waystation.spi.env.SerialExecutor;
 import io.waystation.wire.WireException;
+import io.waystation.wire.jms.JmsField;
 import io.waystation.wire.jms.JmsFields;
 
 import org.jspecify.annotations.Nullable;
@@ -43,6 +44,9 @@ public final class JmsService {
     private static final long TICK_NS = TimeUnit.MILLISECONDS.toNanos(50);
     private static final long RELOAD_DELAY_NS = TimeUnit.MILLISECONDS.toNanos(200);
 
+    /** How long a request that nobody awaits may wait for one whose commit it can share. */
+    private static final long LINGER_NS = TimeUnit.MILLISECONDS.toNanos(2);
+
     private final JmsPorts ports;
     private final JmsLog log;
     private final NodeEnvironment environment;
@@ -52,6 +56,7 @@ public final class JmsService {
     private final Predicate<String> isInOtherGroup;
     private final Queue<Call> inbox = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean isTurnQueued = new AtomicBoolean();
+    private final AtomicBoolean isLingering = new AtomicBoolean();
     private volatile boolean isTurnRequested;
     private volatile boolean hasState;
     private @Nullable JmsMaster master;
@@ -108,7 +113,18 @@ public final class JmsService {
      */
     public void submit(JmsRequest request, int bytes, Response response) {
         inbox.add(new Call(request, bytes, response));
-        requestTurn();
+        if (!request.fields().is(JmsField.UNAWAITED)) {
+            requestTurn();
+        } else if (isLingering.compareAndSet(false, true)) {
+            executor.schedule(LINGER_NS, this::endLinger);
+        }
+    }
+
+    private void endLinger() {
+        isLingering.set(false);
+        if (!inbox.isEmpty()) {
+            requestTurn();
+        }
     }
 
     /** Receives the outcome of a request. */

@@ -253,6 +253,11 @@ public final class Queues implements QueueConnection {
     }
 
     @Override
+    public CompletionStage<Void> acceptUnawaited(long... deliveryIds) {
+        return calls.run("settle", () -> settlements.acceptUnawaited(deliveryIds));
+    }
+
+    @Override
     public CompletionStage<Page> browse(QueueAddress queue, String selector, OptionalLong cursor) {
         return calls.run(
                 "browse",

@@ -96,7 +96,9 @@ final class Receiver implements QueueConsumer {
         if (drain == Drain.NONE) {
             credit += messages;
             unsent += messages;
-            flowSoon();
+            if (isRunningLow()) {
+                flowSoon();
+            }
         } else {
             grantedDuringDrain += messages;
         }
@@ -148,7 +150,7 @@ final class Receiver implements QueueConsumer {
         inbox.add(() -> {
             inboxBytes -= bytes;
             calls.outflow.addArrived(-arrivedBytes);
-            if (credit > 0 && bytesCredit + inboxBytes < calls.outflow.consumerWindowBytes() / 2) {
+            if (isRunningLow()) {
                 flowSoon();
             }
         });
@@ -193,6 +195,16 @@ final class Receiver implements QueueConsumer {
         } catch (RuntimeException | LinkageError e) {
             calls.caller.channel().pipeline().fireExceptionCaught(e);
         }
+    }
+
+    /**
+     * Returns whether the master has at most half of the credit that it could have. A request for
+     * each acknowledged message would make its acknowledgement commit alone.
+     */
+    private boolean isRunningLow() {
+        return credit > 0
+                && (2 * unsent >= credit
+                        || 2 * (bytesCredit + inboxBytes) < calls.outflow.consumerWindowBytes());
     }
 
     /** Combines the credit of all acknowledgements that were read together. */

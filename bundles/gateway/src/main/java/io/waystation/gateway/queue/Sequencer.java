@@ -29,6 +29,9 @@ import java.util.concurrent.CompletableFuture;
 final class Sequencer {
     private static final int BATCH_BYTES_MAX = 256 << 10;
 
+    /** More than fit into a batch. */
+    private static final int BATCH_SENDS_MAX = 1 << 16;
+
     private final Calls calls;
     private final Parking parking;
 
@@ -45,7 +48,7 @@ final class Sequencer {
     private @Nullable Send uploading;
 
     /** Doubles with each stored request. One request for each send could outlast a node's stop. */
-    private int batchSendsMax = BATCH_BYTES_MAX;
+    private int batchSendsMax = BATCH_SENDS_MAX;
 
     private long lastNumber;
     private boolean isDispatching;
@@ -149,7 +152,7 @@ final class Sequencer {
         CompletableFuture<?> outcome = sends.size() == 1 ? store(first) : storeBatch(sends);
         outcome.whenComplete((_, thrown) -> {
             if (thrown == null) {
-                batchSendsMax = Math.min(2 * batchSendsMax, BATCH_BYTES_MAX);
+                batchSendsMax = Math.min(2 * batchSendsMax, BATCH_SENDS_MAX);
             }
             if (thrown != null && sends.size() > 1) {
                 batchSendsMax = 1;

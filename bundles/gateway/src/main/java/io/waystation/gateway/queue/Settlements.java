@@ -25,6 +25,7 @@ final class Settlements {
         final LongStream.Builder ids = LongStream.builder();
         final CompletableFuture<Void> committed = new CompletableFuture<>();
         int count;
+        boolean isAwaited;
 
         Batch(Outcome outcome, String reason) {
             this.outcome = outcome;
@@ -37,11 +38,20 @@ final class Settlements {
     }
 
     CompletableFuture<Void> settle(Outcome outcome, String reason, long... ids) {
+        return add(outcome, reason, true, ids);
+    }
+
+    CompletableFuture<Void> acceptUnawaited(long... ids) {
+        return add(Outcome.ACCEPTED, "", false, ids);
+    }
+
+    private CompletableFuture<Void> add(
+            Outcome outcome, String reason, boolean isAwaited, long[] ids) {
         if (ids.length > JmsProtocol.TRANSACTION_SIZE_MAX) {
             int half = ids.length / 2;
             return CompletableFuture.allOf(
-                    settle(outcome, reason, Arrays.copyOf(ids, half)),
-                    settle(outcome, reason, Arrays.copyOfRange(ids, half, ids.length)));
+                    add(outcome, reason, isAwaited, Arrays.copyOf(ids, half)),
+                    add(outcome, reason, isAwaited, Arrays.copyOfRange(ids, half, ids.length)));
         }
         Batch batch = open;
         if (batch == null
@@ -54,6 +64,7 @@ final class Settlements {
             batch.ids.add(id);
         }
         batch.count += ids.length;
+        batch.isAwaited |= isAwaited;
         return batch.committed;
     }
 
@@ -68,7 +79,9 @@ final class Settlements {
     private void submit(Batch batch) {
         open = null;
         JmsFields request =
-                new JmsFields().with(JmsField.DELIVERY_IDS, batch.ids.build().toArray());
+                new JmsFields()
+                        .with(JmsField.DELIVERY_IDS, batch.ids.build().toArray())
+                        .with(JmsField.UNAWAITED, batch.isAwaited ? null : true);
         CompletableFuture<JmsFields> response =
                 switch (batch.outcome) {
                     case ACCEPTED -> calls.link.call(JmsOperation.ACKNOWLEDGE, request);

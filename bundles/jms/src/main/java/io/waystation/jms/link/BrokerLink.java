@@ -63,6 +63,8 @@ public final class BrokerLink {
         void onTick();
     }
 
+    private static final long SOON_NS = TimeUnit.MILLISECONDS.toNanos(10);
+
     private final String id = UUID.randomUUID().toString();
     private final AtomicLong numbers = new AtomicLong();
     private final Mutex mutex = new Mutex();
@@ -76,6 +78,7 @@ public final class BrokerLink {
     private volatile boolean hasResponded;
     private volatile @Nullable AcknowledgementSocket acknowledgements;
     private boolean acceptsBatches;
+    private boolean isTickWanted;
 
     /** The request whose response releases the one that is held back. */
     private @Nullable Request awaited;
@@ -174,6 +177,14 @@ public final class BrokerLink {
     public boolean acknowledgeEarly(long[] deliveryIds) {
         AcknowledgementSocket socket = acknowledgements;
         return socket != null && socket.write(deliveryIds);
+    }
+
+    /** Asks for {@link Listener#onTick} within milliseconds. The caller holds the mutex. */
+    public void tickSoon() {
+        if (!isTickWanted) {
+            isTickWanted = true;
+            changed.signalAll();
+        }
     }
 
     /**
@@ -344,15 +355,16 @@ public final class BrokerLink {
 
     /**
      * Sends queued requests for the given duration, subject to the limit on in-flight requests.
-     * Returns false as soon as the socket is disconnected.
+     * Returns false as soon as the socket is disconnected, and true early if a tick is wanted.
      */
     boolean transmitFor(long durationMs) throws InterruptedException {
         try (Mutex.Hold hold = mutex.hold()) {
             long leftNs = TimeUnit.MILLISECONDS.toNanos(durationMs);
+            isTickWanted = false;
             listener.onTick();
             transmit();
             while (isConnected() && leftNs > 0) {
-                leftNs = changed.awaitNanos(leftNs);
+                leftNs = changed.awaitNanos(isTickWanted ? Math.min(leftNs, SOON_NS) : leftNs);
                 transmit();
             }
             return isConnected();

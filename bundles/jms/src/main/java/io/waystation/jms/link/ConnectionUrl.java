@@ -92,9 +92,11 @@ public final class ConnectionUrl {
                 }
             }
         }
-        prefetch = Math.max(1, number("prefetch", 256, 0, 10_000));
-        prefetchBytes = number("prefetchBytes", 1 << 20, 1, 16 << 20);
         acknowledgements = waiting("blockOnAcknowledge");
+        // If no acknowledgement waits, the prefetch bounds what a crash repeats.
+        int usualPrefetch = acknowledgements == Waiting.NEVER ? 256 : 1_000;
+        prefetch = Math.max(1, number("prefetch", usualPrefetch, 0, 10_000));
+        prefetchBytes = number("prefetchBytes", 1 << 20, 1, 16 << 20);
         nonPersistentSends = waiting("blockOnNonPersistentSend");
         connectTimeoutMs = number("connectTimeoutMs", 10_000, 1, 3_600_000);
         failoverTimeoutMs = outageLimit("failoverTimeoutMs", UNLIMITED);

@@ -111,10 +111,6 @@ final class Dispatcher {
         return new ArrayList<>(consumers);
     }
 
-    boolean hasPrefetched() {
-        return consumers.stream().anyMatch(consumer -> !consumer.buffer.isEmpty());
-    }
-
     boolean isShutDown() {
         return isShutDown;
     }
@@ -267,10 +263,8 @@ final class Dispatcher {
                         return begin(consumer.buffer.take(), consumer, consumer.listener());
                     }
                 }
-                session.work.flushLazyAcknowledgements();
                 changed.awaitUninterruptibly();
             }
-            session.work.flushLazyAcknowledgements();
             hasListenerThread = false;
             return null;
         }

@@ -15,29 +15,34 @@ import javax.jms.JMSException;
  * connection. Guarded by the connection's mutex.
  */
 final class LazyAcknowledgements {
-    private static final int HELD_MAX = 64;
+    /** Which acknowledgements are sent at once. The others wait for the link's next tick. */
+    enum Pace {
+        /** None, because the second socket has made them safe. */
+        SECURED(512),
+
+        /** The last of a series, because the application expects that some may be lost. */
+        DUPS_OK(64),
+
+        /** Also each one that finds no earlier one in flight. */
+        PROMPT(64);
+
+        final int heldMax;
+
+        Pace(int heldMax) {
+            this.heldMax = heldMax;
+        }
+    }
 
     private final BrokerLink link;
-    private final boolean isPrompt;
+    private final Pace pace;
     private final Consumer<JMSException> onFailure;
     private UnitOfWork held = new UnitOfWork();
     private @Nullable Request latest;
 
-    private LazyAcknowledgements(
-            BrokerLink link, boolean isPrompt, Consumer<JMSException> onFailure) {
+    LazyAcknowledgements(BrokerLink link, Pace pace, Consumer<JMSException> onFailure) {
         this.link = link;
-        this.isPrompt = isPrompt;
+        this.pace = pace;
         this.onFailure = onFailure;
-    }
-
-    /** For {@code DUPS_OK_ACKNOWLEDGE}, whose application expects that some may be lost. */
-    static LazyAcknowledgements dupsOk(BrokerLink link) {
-        return new LazyAcknowledgements(link, false, failure -> {});
-    }
-
-    /** Holds acknowledgements only while an earlier one is in flight, and reports failures. */
-    static LazyAcknowledgements prompt(BrokerLink link, Consumer<JMSException> onFailure) {
-        return new LazyAcknowledgements(link, true, onFailure);
     }
 
     /**
@@ -47,17 +52,12 @@ final class LazyAcknowledgements {
      */
     void add(UnitOfWork unit, boolean isLast) {
         held.addDeliveriesOf(unit);
-        if (isLast || held.deliveryCount() >= HELD_MAX) {
+        if (held.deliveryCount() >= pace.heldMax
+                || (isLast && pace != Pace.SECURED)
+                || (pace == Pace.PROMPT && (latest == null || latest.isDone()))) {
             flush();
         } else {
-            flushIfDue();
-        }
-    }
-
-    /** Sends prompt acknowledgements that no longer have anything to wait for. */
-    void flushIfDue() {
-        if (isPrompt && (latest == null || latest.isDone())) {
-            flush();
+            link.tickSoon();
         }
     }
 
@@ -65,7 +65,7 @@ final class LazyAcknowledgements {
         if (held.isEmpty()) {
             return;
         }
-        for (Request request : held.acknowledge(link)) {
+        for (Request request : held.acknowledgeLazily(link)) {
             latest = request;
             request.whenDone(() -> reportFailure(request));
         }

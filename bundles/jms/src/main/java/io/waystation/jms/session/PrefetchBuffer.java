@@ -33,6 +33,11 @@ final class PrefetchBuffer {
      */
     private static final int GROWTH_DIVISOR = 4;
 
+    /**
+     * From this size on, the window changes by one with each message, so a round trip doubles it.
+     */
+    private static final int PROVEN_WINDOW = 8;
+
     /** The minimum of {@link #waitMaxNs}. */
     private static final long WAIT_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
@@ -116,12 +121,13 @@ final class PrefetchBuffer {
 
     private void adaptWindow(long processingNs) {
         long targetNs = waitMaxNs() / TARGET_DIVISOR;
+        int step = window() < PROVEN_WINDOW ? 1 : GROWTH_DIVISOR;
         if (processingNs > waitMaxNs()) {
             streak /= 2;
         } else if (processingNs > targetNs || lastWaitNs > targetNs) {
-            streak = Math.max(0, streak - 1);
+            streak = Math.max(0, streak - step);
         } else {
-            streak = Math.min(streak + 1, GROWTH_DIVISOR * prefetchMax);
+            streak = Math.min(streak + step, GROWTH_DIVISOR * prefetchMax);
         }
     }
 

@@ -8,6 +8,7 @@ import io.waystation.jms.link.BrokerLink;
 import io.waystation.jms.link.Mutex;
 import io.waystation.jms.link.Request;
 import io.waystation.jms.link.Waiting;
+import io.waystation.jms.session.LazyAcknowledgements.Pace;
 import io.waystation.wire.jms.JmsField;
 import io.waystation.wire.jms.JmsFields;
 import io.waystation.wire.jms.JmsOperation;
@@ -59,8 +60,11 @@ final class SessionWork {
         unawaitedSends = connection.unawaitedSends;
         lazy =
                 mode == Session.DUPS_OK_ACKNOWLEDGE
-                        ? LazyAcknowledgements.dupsOk(link)
-                        : LazyAcknowledgements.prompt(link, e -> report(connection, e));
+                        ? new LazyAcknowledgements(link, Pace.DUPS_OK, e -> {})
+                        : new LazyAcknowledgements(
+                                link,
+                                waiting == Waiting.NEVER ? Pace.PROMPT : Pace.SECURED,
+                                e -> report(connection, e));
     }
 
     /** That the broker has taken a message back concerns no application that leaves it to us. */
@@ -202,11 +206,6 @@ final class SessionWork {
         lazy.flush();
     }
 
-    /** Sends what a slow listener would otherwise delay. The caller holds the mutex. */
-    void tick() {
-        lazy.flushIfDue();
-    }
-
     void acknowledge(UnitOfWork unit) throws JMSException {
         // Until now, this thread may have forwarded the messages on credit.
         boolean mayHaveCredit = receivers.addCurrent() && waiting == Waiting.IF_NEEDED;
@@ -216,7 +215,7 @@ final class SessionWork {
         }
         try (Mutex.Hold hold = link.mutex().hold()) {
             link.checkUsable();
-            lazy.add(unit, waiting == Waiting.NEVER || !dispatcher.hasPrefetched());
+            lazy.add(unit, true);
         }
     }
 

@@ -127,11 +127,17 @@ final class UnitOfWork {
     }
 
     List<Request> acknowledge(BrokerLink link) {
-        return submitDeliveries(link, JmsOperation.ACKNOWLEDGE);
+        return submitDeliveries(link, JmsOperation.ACKNOWLEDGE, new JmsFields());
+    }
+
+    /** Acknowledges for an application that does not wait, which lets the broker save a commit. */
+    List<Request> acknowledgeLazily(BrokerLink link) {
+        return submitDeliveries(
+                link, JmsOperation.ACKNOWLEDGE, new JmsFields().with(JmsField.UNAWAITED, true));
     }
 
     List<Request> rollBack(BrokerLink link) {
-        List<Request> requests = submitDeliveries(link, JmsOperation.ROLLBACK);
+        List<Request> requests = submitDeliveries(link, JmsOperation.ROLLBACK, new JmsFields());
         if (transactionNumber != null) {
             requests.add(
                     link.submit(
@@ -141,14 +147,14 @@ final class UnitOfWork {
         return requests;
     }
 
-    private List<Request> submitDeliveries(BrokerLink link, JmsOperation operation) {
+    private List<Request> submitDeliveries(
+            BrokerLink link, JmsOperation operation, JmsFields fields) {
         List<Request> requests = new ArrayList<>();
         for (int from = 0; from < deliveryIds.size(); from += JmsProtocol.LIST_SIZE_MAX) {
             int to = Math.min(deliveryIds.size(), from + JmsProtocol.LIST_SIZE_MAX);
             requests.add(
                     link.submit(
-                            operation,
-                            new JmsFields().with(JmsField.DELIVERY_IDS, idsBetween(from, to))));
+                            operation, fields.with(JmsField.DELIVERY_IDS, idsBetween(from, to))));
         }
         return requests;
     }

@@ -405,7 +405,7 @@ public class WaystationConnection implements QueueConnection, TopicConnection {
         public void onTick() {
             long nowNs = System.nanoTime();
             buffers.values().forEach(buffer -> buffer.giveBackIfStale(nowNs));
-            sessions.forEach(session -> session.work.tick());
+            sessions.forEach(session -> session.work.flushLazyAcknowledgements());
         }
 
         @Override

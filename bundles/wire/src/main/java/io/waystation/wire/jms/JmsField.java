@@ -296,6 +296,9 @@ public final class JmsField<T> {
      */
     public static final JmsField<Boolean> CREDITED = define(129, "CREDITED", FieldType.FLAG);
 
+    /** Marks a request whose client does not wait, so that it can share a later one's commit. */
+    public static final JmsField<Boolean> UNAWAITED = define(131, "UNAWAITED", FieldType.FLAG);
+
     /** In an envelope, the name of the protocol that can read {@link #ORIGINAL}. */
     public static final JmsField<String> PROTOCOL = define(17, "PROTOCOL", FieldType.TEXT);
 

@@ -51,7 +51,7 @@ public enum JmsOperation {
      * destination has a unique name that the client chooses, and belongs to this connection. Any
      * other destination is created only if automatic creation is allowed.
      */
-    CREATE_DESTINATION(21004, true),
+    CREATE_DESTINATION(21004, false),
 
     /**
      * Deletes the temporary destination in the request field {@code DESTINATION}, if it exists. It
@@ -146,7 +146,8 @@ public enum JmsOperation {
      * Acknowledges the deliveries in the request field {@code DELIVERY_IDS}. The request may be
      * one-way. If the connection does not hold one of the deliveries, the request fails with {@link
      * JmsError#ILLEGAL_STATE}, but the other deliveries are still acknowledged. If {@code EXPIRED}
-     * is set, the broker treats the messages as expired instead of consumed.
+     * is set, the broker treats the messages as expired instead of consumed. With {@code
+     * UNAWAITED}, it may delay the request for a few milliseconds.
      */
     ACKNOWLEDGE(21014, true),
 

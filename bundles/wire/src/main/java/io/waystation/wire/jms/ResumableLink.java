@@ -332,10 +332,7 @@ public final class ResumableLink<S, R extends QueuedRequest> {
         for (R request : requests.removeAll()) {
             JmsOperation operation = request.operation;
             // A commit notices by their count if it lacks sends, or has too many.
-            hasDiverged |=
-                    operation.isSequenced()
-                            && operation != JmsOperation.SEND
-                            && operation != JmsOperation.CREATE_DESTINATION;
+            hasDiverged |= operation.isSequenced() && operation != JmsOperation.SEND;
             request.fail(cause);
         }
         if (hasDiverged && epoch != 0) {

@@ -14,9 +14,11 @@ import static io.waystation.wire.jms.JmsField.BLOCKED_MS;
 import static io.waystation.wire.jms.JmsField.CLIENT_ID;
 import static io.waystation.wire.jms.JmsField.CREDIT;
 import static io.waystation.wire.jms.JmsField.CREDITED;
+import static io.waystation.wire.jms.JmsField.DELIVERY_ID;
 import static io.waystation.wire.jms.JmsField.DELIVERY_IDS;
 import static io.waystation.wire.jms.JmsField.DESTINATION;
 import static io.waystation.wire.jms.JmsField.STREAM;
+import static io.waystation.wire.jms.JmsField.UNAWAITED;
 import static io.waystation.wire.jms.JmsOperation.ACKNOWLEDGE;
 import static io.waystation.wire.jms.JmsOperation.CREATE_DESTINATION;
 import static io.waystation.wire.jms.JmsOperation.HEARTBEAT;
@@ -45,6 +47,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Future;
 import java.util.stream.LongStream;
 
 /** Tests the master's part in acknowledgements and non-persistent sends that do not wait. */
@@ -174,6 +177,49 @@ final class JmsWithoutWaitingTest {
         assertNull(other.call(HEARTBEAT, new JmsFields()).find(ACKNOWLEDGED));
     }
 
+    @Test
+    void anUnawaitedAcknowledgementSharesTheCommitOfTheNextRequest() {
+        JmsFields acknowledgement = unawaitedAcknowledgement();
+        long commits = node.committed.lastIndex();
+
+        var acknowledged = other.start(ACKNOWLEDGE, acknowledgement);
+        node.advanceTime(1);
+        other.call(SEND, numbered(QUEUE, 0, 1));
+
+        assertEquals(Future.State.SUCCESS, acknowledged.state());
+        assertEquals(commits + 1, node.committed.lastIndex());
+    }
+
+    @Test
+    void anUnawaitedAcknowledgementReachesTheLogAloneWithinMilliseconds() {
+        for (int i = 0; i < 10; i++) {
+            JmsFields acknowledgement = unawaitedAcknowledgement();
+            long frames = node.store.log().bounds().lastIndex();
+
+            var acknowledged = other.start(ACKNOWLEDGE, acknowledgement);
+            node.advanceTime(5);
+
+            assertTrue(node.store.log().bounds().lastIndex() > frames);
+            node.await(acknowledged::isDone);
+        }
+    }
+
+    private JmsFields unawaitedAcknowledgement() {
+        other.call(SEND, numbered(QUEUE, 0, 1));
+        long id = other.receive(other.open(QUEUE), 1).getFirst().get(DELIVERY_ID);
+        return fields(DELIVERY_IDS, new long[] {id}).with(UNAWAITED, true);
+    }
+
+    @Test
+    void aProducerOfAnExistingQueueNeedsNoCommit() {
+        other.call(CREATE_DESTINATION, fields(DESTINATION, QUEUE));
+        long commits = node.committed.lastIndex();
+
+        other.call(CREATE_DESTINATION, fields(DESTINATION, QUEUE));
+
+        assertEquals(commits, node.committed.lastIndex());
+    }
+
     /** The producer always has as many unconfirmed sends as its credit allows. */
     @ParameterizedTest
     @ValueSource(longs = {10, 4_100, 7_000})
@@ -228,6 +274,20 @@ final class JmsWithoutWaitingTest {
 
     private boolean grantsCredit(JmsAddress destination) {
         return other.call(SEND, messages(message(destination, "a")).with(CREDIT, true)).is(CREDIT);
+    }
+
+    @Test
+    void theSendsOnCreditAreStoredEvenIfTheLimitIsLoweredFarBelowTheDepth() {
+        other.call(SEND, numbered(QUEUE, 0, 10_000));
+        other.call(SEND, numbered(QUEUE, 0, 1_000));
+        assertTrue(grantsCredit(QUEUE));
+        other.configure(QUEUE, "messagesMax", 1L);
+
+        JmsFields window = numbered(QUEUE, 0, UNCONFIRMED_SENDS_MAX).with(CREDITED, true);
+        assertFalse(other.call(SEND, window.with(CREDIT, true)).is(CREDIT));
+
+        JmsFields beyond = numbered(QUEUE, 0, 1).with(CREDITED, true);
+        assertFails(JmsError.BLOCKED, () -> other.call(SEND, beyond));
     }
 
     @Test

@@ -234,8 +234,12 @@ public final class ClientRequests {
             case DESCRIBE_SUBSCRIPTION ->
                     response.accept(consumers.describe(connection, request.caller(), fields));
             case XA_RECOVER -> response.accept(branches.recover(request.caller()));
+            case DISCONNECT -> {
+                connections.disconnect(connection);
+                response.accept(new JmsFields());
+            }
             default -> {
-                if (request.operation().isSequenced() && fields.has(JmsField.SEQUENCE)) {
+                if (fields.has(JmsField.SEQUENCE)) {
                     outcomes.runOnce(
                             connection,
                             fields.get(JmsField.SEQUENCE),
@@ -264,7 +268,6 @@ public final class ClientRequests {
         JmsFields fields = request.fields();
         switch (request.operation()) {
             case HEARTBEAT -> {}
-            case DISCONNECT -> connections.disconnect(connection);
             case SET_CLIENT_ID ->
                     connections.setClientId(connection, fields.get(JmsField.CLIENT_ID));
             case CREATE_DESTINATION -> create(connection, caller, fields.get(JmsField.DESTINATION));

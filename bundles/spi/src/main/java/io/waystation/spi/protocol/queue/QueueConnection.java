@@ -123,6 +123,12 @@ public interface QueueConnection {
     CompletionStage<Void> settle(Outcome outcome, String reason, long... deliveryIds);
 
     /**
+     * Settles deliveries as {@link Outcome#ACCEPTED} for a client that awaits no confirmation. That
+     * may take a few milliseconds longer, in order to share the commit of a later call.
+     */
+    CompletionStage<Void> acceptUnawaited(long... deliveryIds);
+
+    /**
      * Reads a queue without consuming it, from the start or from a page's cursor. Unsettled
      * deliveries are included.
      */
