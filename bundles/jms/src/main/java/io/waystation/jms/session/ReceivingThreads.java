@@ -63,7 +63,9 @@ final class ReceivingThreads {
     /** Returns whether the current thread may forward the messages of any open session. */
     static boolean includeCurrent() {
         Set<AtomicBoolean> sessions = SESSIONS.get();
-        return !WITH_PERSISTENT.isEmpty()
-                || (sessions != null && sessions.stream().anyMatch(AtomicBoolean::get));
+        if (sessions != null && !sessions.isEmpty()) {
+            sessions.removeIf(session -> !session.get());
+        }
+        return !WITH_PERSISTENT.isEmpty() || (sessions != null && !sessions.isEmpty());
     }
 }

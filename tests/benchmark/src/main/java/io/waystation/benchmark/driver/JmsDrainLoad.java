@@ -102,8 +102,9 @@ record JmsDrainLoad(
                     session.commit();
                 };
         Drain drain = listen(queue, JMSContext.SESSION_TRANSACTED, SESSIONS, SESSIONS, forward);
-        return new JmsDrainLoad(
-                queue, new Backlog(queue.bodies()), queue::fill, drain, next::empty);
+        // A smaller backlog would fit into the prefetch of the first listeners.
+        return new JmsDrainLoad(queue, new Backlog(queue.bodies()), queue::fill, drain, next::empty)
+                .atLeast(SESSIONS);
     }
 
     /** Calls {@code receive} in a loop, as Spring's listener container does. */

@@ -86,11 +86,20 @@ record JmsRoundTripLoad(JmsQueue queue, Runnable roundTrip) implements Workload 
                 () -> {
                     byte[] body = queue.bodies().next();
                     producer.send(destination, body);
-                    byte[] reply = replies.receiveBody(byte[].class, Waits.LIMIT.toMillis());
-                    if (!Arrays.equals(body, reply)) {
+                    Message reply = replies.receive(Waits.LIMIT.toMillis());
+                    if (reply == null || !Arrays.equals(body, bodyOf(reply))) {
                         throw new IllegalStateException("A reply is missing or wrong");
                     }
                 });
+    }
+
+    /** ActiveMQ's client has no {@code receiveBody}. */
+    private static byte[] bodyOf(Message message) {
+        try {
+            return message.getBody(byte[].class);
+        } catch (JMSException e) {
+            throw new IllegalStateException(e);
+        }
     }
 
     private static void answer(JMSContext session, Message request) {

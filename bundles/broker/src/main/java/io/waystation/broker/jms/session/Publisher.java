@@ -441,12 +441,16 @@ final class Publisher {
     }
 
     private RoutedMessage reserve(Plan plan, QueuedMessage message, long dueMs) {
+        long[] targets = new long[plan.targets.size()];
+        for (int i = 0; i < targets.length; i++) {
+            targets[i] = plan.targets.get(i).id();
+        }
         RoutedMessage routed =
                 new RoutedMessage(
                         store.rows().nextId(),
                         message,
                         dueMs,
-                        plan.targets.stream().mapToLong(Subscription::id).toArray(),
+                        targets,
                         plan.passesThrough() ? plan.destination : null);
         fanOut.reserve(routed);
         return routed;

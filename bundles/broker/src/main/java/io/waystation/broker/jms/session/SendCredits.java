@@ -9,8 +9,6 @@ import io.waystation.wire.jms.JmsField;
 import io.waystation.wire.jms.JmsFields;
 import io.waystation.wire.jms.JmsProtocol;
 
-import org.jspecify.annotations.Nullable;
-
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -54,10 +52,15 @@ final class SendCredits {
     /** Returns whether all destinations of a send that has succeeded are far from their limits. */
     boolean grant(ClientConnection sender, JmsFields send) {
         Holder holder = new Holder(sender.number, send.get(JmsField.STREAM, 0L));
-        return send.get(JmsField.MESSAGES, List.<byte[]>of()).stream()
-                .map(envelope -> JmsFields.peek(envelope, JmsField.DESTINATION))
-                .distinct()
-                .allMatch(address -> grant(holder, address));
+        JmsAddress granted = null;
+        for (byte[] envelope : send.get(JmsField.MESSAGES, List.<byte[]>of())) {
+            JmsAddress address = JmsFields.peek(envelope, JmsField.DESTINATION);
+            if (address == null || (!address.equals(granted) && !grant(holder, address))) {
+                return false;
+            }
+            granted = address;
+        }
+        return true;
     }
 
     /** Forgets the sessions that have stopped sending. Call it regularly. */
@@ -71,8 +74,8 @@ final class SendCredits {
     }
 
     /** A temporary destination can vanish at any time, which its senders must learn at once. */
-    private boolean grant(Holder holder, @Nullable JmsAddress address) {
-        if (address == null || address.isTemporary()) {
+    private boolean grant(Holder holder, JmsAddress address) {
+        if (address.isTemporary()) {
             return false;
         }
         Destination destination = store.catalog().find(address);

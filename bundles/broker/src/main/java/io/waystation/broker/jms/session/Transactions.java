@@ -17,7 +17,6 @@ import io.waystation.wire.jms.JmsFields;
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 
 /** Executes sends and local transactions. A commit is a single log entry. */
@@ -140,9 +139,11 @@ final class Transactions {
                     "Some of its sends were refused or lost with the connection");
         }
         long[] ids = deliveryIds(request);
-        if (!Arrays.stream(ids).allMatch(connection.deliveries::containsKey)) {
-            throw JmsError.ILLEGAL_STATE.exception(
-                    "The connection no longer holds all messages that it received");
+        for (long id : ids) {
+            if (!connection.deliveries.containsKey(id)) {
+                throw JmsError.ILLEGAL_STATE.exception(
+                        "The connection no longer holds all messages that it received");
+            }
         }
         return Size.of(staged).plus(ids.length);
     }

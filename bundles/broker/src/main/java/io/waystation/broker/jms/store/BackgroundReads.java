@@ -5,11 +5,10 @@ import io.waystation.spi.WaystationException;
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayDeque;
-import java.util.EnumMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Queue;
 import java.util.function.BiPredicate;
+import java.util.stream.Stream;
 
 /**
  * Runs reads of committed data on other threads, so that neither a slow disk nor an expensive
@@ -21,7 +20,7 @@ public final class BackgroundReads {
     private final CommittedRows committed;
     private final BiPredicate<Lane, Runnable> threads;
     private final Runnable wakeUp;
-    private final Map<Lane, Worker> workers = new EnumMap<>(Lane.class);
+    private final List<Worker> workers = Stream.of(Lane.values()).map(Worker::new).toList();
 
     /** Separates the reads, so that a quick kind never waits for a slow one. */
     public enum Lane {
@@ -66,18 +65,25 @@ public final class BackgroundReads {
     }
 
     public void submit(Lane lane, Job job) {
-        workers.computeIfAbsent(lane, Worker::new).waiting.add(job);
+        for (Worker worker : workers) {
+            if (worker.lane == lane) {
+                worker.waiting.add(job);
+            }
+        }
     }
 
     /** Applies the results of finished reads. Throws what a read has thrown. */
     public void complete() {
-        // A result may submit the first job of another lane.
-        List.copyOf(workers.values()).forEach(Worker::complete);
+        for (Worker worker : workers) {
+            worker.complete();
+        }
     }
 
     /** Starts the next job of each idle lane. The caller must flush the rows afterwards. */
     public void start() {
-        workers.values().forEach(Worker::start);
+        for (Worker worker : workers) {
+            worker.start();
+        }
     }
 
     private final class Worker {
