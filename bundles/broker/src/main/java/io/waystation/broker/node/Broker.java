@@ -30,6 +30,8 @@ import io.waystation.spi.replication.ReplicationStrategy;
 import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.ResponseCode;
 import io.waystation.wire.health.HealthCheck;
+import io.waystation.wire.jms.JmsError;
+import io.waystation.wire.jms.JmsOperation;
 import io.waystation.wire.message.HostAddress;
 import io.waystation.wire.net.AcceptedConnection;
 import io.waystation.wire.net.RemotingChannel;
@@ -421,6 +423,10 @@ public final class Broker implements AutoCloseable {
                     request,
                     ResponseCode.SERVICE_NOT_AVAILABLE,
                     ready == null ? "the broker is starting" : "the broker is stopping");
+        } else if (request.code() == JmsOperation.OPEN_ACKNOWLEDGEMENTS.code()
+                && port.isNearLimit()) {
+            // A second socket only adds speed, so it must not take the place of another client.
+            throw JmsError.LIMIT_EXCEEDED.exception("The node is near its limit of connections");
         } else {
             ready.handle(channel, request);
         }

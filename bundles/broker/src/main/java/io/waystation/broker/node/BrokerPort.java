@@ -131,6 +131,13 @@ record BrokerPort(
                 .flatMap(each -> each.connections().stream());
     }
 
+    /** Returns whether the main port or the process has used most of its connections. */
+    boolean isNearLimit() {
+        return SharedLimit.isNear(server.connectionCount(), server.connectionsMax())
+                || SharedLimit.isNear(
+                        RemotingServer.descriptorCount(), RemotingServer.descriptorsMax());
+    }
+
     void reportLimits(ReplicaAlarms alarms) {
         int onVipPort = vip.server().map(RemotingServer::connectionCount).orElse(0);
         SharedLimit.ofConnections("the broker", server.connectionsMax())

@@ -46,10 +46,12 @@ import io.waystation.wire.net.IoThreads;
 import io.waystation.wire.net.RemotingChannel;
 import io.waystation.wire.net.RemotingClient;
 import io.waystation.wire.net.RemotingOptions;
+import io.waystation.wire.net.RemotingServer;
 
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
+import java.lang.reflect.Field;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
@@ -403,6 +405,18 @@ public final class BrokerFixture implements AutoCloseable, AfterEachCallback {
         CompletableFuture<Boolean> mayRun = new CompletableFuture<>();
         broker.timers().execute(mayRun::join);
         return mayRun;
+    }
+
+    /** Lowers the port's limit, which has no setting. */
+    void limitConnections(int count) throws Exception {
+        RemotingServer server = ((BrokerPort) fieldOf(broker, "port")).server();
+        ((RemotingOptions) fieldOf(server, "options")).connectionsMax(count);
+    }
+
+    private static Object fieldOf(Object owner, String name) throws ReflectiveOperationException {
+        Field field = owner.getClass().getDeclaredField(name);
+        field.setAccessible(true);
+        return field.get(owner);
     }
 
     MemoryLog log() {

@@ -72,9 +72,32 @@ final class JmsOverTheWireTest {
         assertCode(0, delayed.get());
     }
 
+    @Test
+    void secondSocketsLeaveTheLastFifthOfThePortToMainSockets() throws Exception {
+        broker.limitConnections(5);
+        expect(0, broker.client(), connect("a"));
+        expect(0, broker.client(), openSecondSocket("a"));
+        expect(0, broker.client(), connect("b"));
+
+        expect(JmsError.LIMIT_EXCEEDED.code(), broker.client(), openSecondSocket("b"));
+
+        expect(0, broker.client(), connect("c"));
+    }
+
     private static RemotingCommand connect() {
-        return JmsOperation.CONNECT.request(
-                new JmsFields().with(JmsField.CONNECTION, "c").with(JmsField.ATTEMPT, 1L));
+        return connect("c");
+    }
+
+    private static RemotingCommand connect(String connection) {
+        return JmsOperation.CONNECT.request(identity(connection));
+    }
+
+    private static RemotingCommand openSecondSocket(String connection) {
+        return JmsOperation.OPEN_ACKNOWLEDGEMENTS.request(identity(connection));
+    }
+
+    private static JmsFields identity(String connection) {
+        return new JmsFields().with(JmsField.CONNECTION, connection).with(JmsField.ATTEMPT, 1L);
     }
 
     private static RemotingCommand openConsumer() {

@@ -9,7 +9,8 @@ import java.util.List;
  * seconds.
  *
  * @param id unique on its node
- * @param protocol {@code remoting}, {@code jms}, or the name of a protocol plugin
+ * @param protocol {@code remoting}, {@code jms}, {@code jms-acknowledgements} for the second socket
+ *     of a JMS connection, or the name of a protocol plugin
  * @param version the client library and its version, as the client reports them
  * @param user the client user whose signature or certificate the node has verified
  * @param address the client's {@code host:port}

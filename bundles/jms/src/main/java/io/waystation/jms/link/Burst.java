@@ -16,8 +16,11 @@ public final class Burst {
     private int calls;
 
     /** Counts a call, and returns whether it ends a long enough series. */
-    public synchronized boolean count() {
-        long nowNs = System.nanoTime();
+    public boolean count() {
+        return count(System.nanoTime());
+    }
+
+    synchronized boolean count(long nowNs) {
         calls = nowNs - lastNs > GAP_NS_MAX ? 1 : Math.min(calls + 1, CALLS);
         lastNs = nowNs;
         return calls == CALLS;

@@ -1,9 +1,12 @@
 package io.waystation.jmstests.failover;
 
+import static io.waystation.system.server.NodeKind.WARM;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.waystation.apiclient.ApiClient;
 import io.waystation.client.Waystation;
 import io.waystation.drill.cluster.TcpRelay;
 import io.waystation.jms.WaystationConnectionFactory;
@@ -16,6 +19,7 @@ import io.waystation.wire.jms.JmsField;
 import io.waystation.wire.jms.JmsFields;
 
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.lang.reflect.Field;
@@ -30,8 +34,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 import javax.jms.Connection;
+import javax.jms.ConnectionFactory;
 import javax.jms.DeliveryMode;
+import javax.jms.Destination;
 import javax.jms.JMSException;
+import javax.jms.JMSSecurityException;
 import javax.jms.Message;
 import javax.jms.MessageConsumer;
 import javax.jms.MessageProducer;
@@ -43,6 +50,8 @@ import javax.jms.Session;
 class DefaultWaitingTest extends JmsFixture {
     /** More calls in a row than the client needs to stop waiting. */
     private static final int BURST = 50;
+
+    private static final String SECRET = "secret-of-the-user";
 
     private final ExecutorService application = closeLater(Executors.newSingleThreadExecutor());
     private final Deque<Message> unacknowledged = new ArrayDeque<>();
@@ -221,7 +230,58 @@ class DefaultWaitingTest extends JmsFixture {
         assertTrue(failure.getMessage().startsWith("The earlier non-persistent send"));
     }
 
+    @Test
+    @Tag("full")
+    @Tag("jms")
+    void creditHidesNeitherAMissingPermissionNorARevokedOne() throws Exception {
+        TestCluster cluster = closeLater(TestCluster.standalone(WARM, Map.of()).start());
+        cluster.setUpAdministrator();
+        ApiClient api = closeLater(cluster.administrator());
+        Map<String, String> rights = Map.of(queue.getQueueName(), "PUB");
+        api.post(
+                "/client-users",
+                Map.of("accessKey", "shop", "secretKey", SECRET, "topics", rights));
+        api.post("/access-control", Map.of("on", true));
+        ConnectionFactory direct = new WaystationConnectionFactory(cluster.url(), "shop", SECRET);
+        Session probe = connect(direct).createSession();
+        cluster.await("access control", () -> isDenied(probe, topic));
+        broker = closeLater(new RelayedBroker(cluster.writableMaster().broker()));
+        connectWith("user=shop&password=" + SECRET);
+
+        // A producer with a destination would be refused when it is created.
+        MessageProducer anywhere = sender.createProducer(null);
+        anywhere.setDeliveryMode(DeliveryMode.NON_PERSISTENT);
+        Queue denied = sender.createQueue("DENIED");
+        Message message = sender.createMessage();
+        assertThrows(JMSSecurityException.class, () -> anywhere.send(denied, message));
+        repeatUntilItDoesNotWait(this::sendNext);
+        repeat(this::sendNext, BURST);
+        assertThrows(JMSSecurityException.class, () -> anywhere.send(denied, message));
+
+        holdASendOnCredit();
+        api.post("/client-users/shop", Map.of("topics", Map.of(queue.getQueueName(), "SUB")));
+        cluster.await("the revocation", () -> isDenied(probe, queue));
+        broker.relay.release();
+
+        JMSException failure = assertThrows(JMSSecurityException.class, sender::close);
+        assertTrue(failure.getMessage().startsWith("The earlier non-persistent send"));
+    }
+
+    private static boolean isDenied(Session sender, Destination destination) throws JMSException {
+        try {
+            sendIn(sender, destination, "probe");
+            return false;
+        } catch (JMSSecurityException e) {
+            return true;
+        }
+    }
+
     private void loseASendOnCredit() throws Exception {
+        holdASendOnCredit();
+        broker.interrupt();
+    }
+
+    private void holdASendOnCredit() throws Exception {
         Future<?> last;
         do {
             broker.relay.release();
@@ -229,8 +289,6 @@ class DefaultWaitingTest extends JmsFixture {
             broker.relay.hold(TcpRelay.Direction.FORWARD);
             last = start(this::sendNext);
         } while (!returnsSoon(last));
-
-        broker.interrupt();
     }
 
     private void configure(Map<String, Object> settings) throws JMSException {

@@ -34,7 +34,7 @@ public final class StompClient implements AutoCloseable {
         this(new Socket(InetAddress.getLoopbackAddress(), port));
     }
 
-    private StompClient(Socket socket) throws IOException {
+    StompClient(Socket socket) throws IOException {
         this.socket = socket;
         socket.setSoTimeout(20_000);
         socket.setTcpNoDelay(true);

@@ -29,12 +29,17 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.logging.Level;
+import java.util.logging.Logger;
 import java.util.spi.ToolProvider;
 
 /**
  * Tests that an undeployed application's class loader is collected, while the thread that used the
- * packaged provider lives on, as a server's request threads do.
+ * packaged provider lives on, as a server's request threads do. A remaining thread of the provider
+ * would keep that loader.
  */
 @Tag("full")
 @Tag("jms")
@@ -130,13 +135,39 @@ class UndeployTest {
         ClassLoader previous = thread.getContextClassLoader();
         thread.setContextClassLoader(application);
         try {
-            return (AutoCloseable)
+            Object deployed =
                     application
                             .loadClass("WebApplication")
                             .getConstructor(String.class)
                             .newInstance(cluster.url() + options);
+            useSecondSocket((Callable<?>) deployed);
+            return (AutoCloseable) deployed;
         } finally {
             thread.setContextClassLoader(previous);
+        }
+    }
+
+    private static void useSecondSocket(Callable<?> burst) throws Exception {
+        AtomicBoolean isOpen = new AtomicBoolean();
+        Logger log = Logger.getLogger("io.waystation.jms.link.AcknowledgementSocket");
+        log.setLevel(Level.FINE);
+        log.setFilter(record -> {
+            if (record.getMessage().startsWith("Opened a second socket")) {
+                isOpen.set(true);
+            }
+            return true;
+        });
+        try {
+            cluster.await(
+                    "the second socket",
+                    () -> {
+                        boolean wasOpen = isOpen.get();
+                        burst.call();
+                        return wasOpen;
+                    });
+        } finally {
+            log.setFilter(null);
+            log.setLevel(null);
         }
     }
 

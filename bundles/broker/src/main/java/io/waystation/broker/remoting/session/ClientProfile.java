@@ -134,7 +134,7 @@ public record ClientProfile(
     private ClientProfile with(
             RemotingChannel channel, RemotingCommand request, ClientAccess access) {
         return new ClientProfile(
-                opensJmsSocket(request) ? "jms" : protocol,
+                protocolOf(request),
                 version(request),
                 clientId,
                 user.equals(RequestSignatures.accessKeyOf(request))
@@ -142,6 +142,13 @@ public record ClientProfile(
                         : RequestSignatures.verifiedUser(channel, request, access),
                 shorten(request.optionalText(RouteRequestHeader.ZONE_NAME, "")),
                 groups);
+    }
+
+    private String protocolOf(RemotingCommand request) {
+        if (request.code() == JmsOperation.OPEN_ACKNOWLEDGEMENTS.code()) {
+            return "jms-acknowledgements";
+        }
+        return opensJmsSocket(request) ? "jms" : protocol;
     }
 
     private static boolean opensJmsSocket(RemotingCommand request) {
