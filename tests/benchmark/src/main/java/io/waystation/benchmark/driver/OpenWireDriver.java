@@ -15,8 +15,13 @@ public final class OpenWireDriver extends JmsDriver {
 
     @Override
     ConnectionFactory factory(Mode mode) throws ReflectiveOperationException {
-        ConnectionFactory factory =
-                load("org.apache.activemq.ActiveMQConnectionFactory", url("tcp://"));
+        String url = url("tcp://");
+        if (mode == Mode.REQUEST_REPLY) {
+            // Artemis ships without advisories, so this client would think that no reply queue
+            // exists.
+            url += (url.contains("?") ? "&" : "?") + "jms.watchTopicAdvisories=false";
+        }
+        ConnectionFactory factory = load("org.apache.activemq.ActiveMQConnectionFactory", url);
         // The workloads call createContext(int), which this client supports only with a user.
         return (ConnectionFactory)
                 Proxy.newProxyInstance(
