@@ -7,12 +7,12 @@ import io.waystation.spi.protocol.queue.QueueAddress.Kind;
 
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * A name in ActiveMQ's syntax, such as {@code A,topic://B?consumer.exclusive=true}. What is not
@@ -35,16 +35,17 @@ public record DestinationName(List<QueueAddress> parts, Map<String, String> opti
     public static DestinationName parse(QueueAddress written) {
         String[] halves = written.name().split("\\?", 2);
         String[] names = halves[0].split(",", PARTS_MAX + 1);
-        List<QueueAddress> parts =
-                Stream.of(names)
-                        .map(String::strip)
-                        .filter(name -> !name.isEmpty())
-                        .map(name ->
-                                names.length == 1
-                                        ? new QueueAddress(written.kind(), name)
-                                        : qualify(name, written.kind()))
-                        .distinct()
-                        .toList();
+        List<QueueAddress> parts = new ArrayList<>(names.length);
+        for (String padded : names) {
+            String name = padded.strip();
+            QueueAddress part =
+                    names.length == 1
+                            ? new QueueAddress(written.kind(), name)
+                            : qualify(name, written.kind());
+            if (!name.isEmpty() && !parts.contains(part)) {
+                parts.add(part);
+            }
+        }
         if (parts.isEmpty() || names.length > PARTS_MAX) {
             throw invalid("A destination must have 1 to " + PARTS_MAX + " names");
         }
@@ -58,7 +59,8 @@ public record DestinationName(List<QueueAddress> parts, Map<String, String> opti
                                 + " scheduler destinations");
             }
         }
-        return new DestinationName(parts, halves.length == 1 ? Map.of() : optionsOf(halves[1]));
+        return new DestinationName(
+                List.copyOf(parts), halves.length == 1 ? Map.of() : optionsOf(halves[1]));
     }
 
     /** Returns the one address of a consumer or a reply, which may list several of one kind. */

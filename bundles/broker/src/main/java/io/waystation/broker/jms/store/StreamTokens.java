@@ -6,8 +6,6 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
  * The value of a {@link Table#STREAM_TOKEN} row: the token of a stream's last request that has
@@ -16,17 +14,27 @@ import java.util.regex.Pattern;
 public record StreamTokens(String last, List<Run> runs) {
     private static final int RUNS_MAX = 16;
     private static final int OVERFLOW_ROWS = 256;
-    private static final Pattern NUMBERED = Pattern.compile("(.{0,40}):([0-9]{1,18})");
+    private static final int PREFIX_CHARS_MAX = 40;
+    private static final int DIGITS_MAX = 18;
 
     /** The tokens that consist of a prefix, a colon and a number in a closed range. */
     public record Run(String prefix, long from, long to) {
         static @Nullable Run of(String token) {
-            Matcher parts = NUMBERED.matcher(token);
-            if (!parts.matches()) {
+            // Each send parses its token several times, for which a pattern is too slow.
+            int colon = token.lastIndexOf(':');
+            int digits = token.length() - colon - 1;
+            if (colon < 0 || colon > PREFIX_CHARS_MAX || digits == 0 || digits > DIGITS_MAX) {
                 return null;
             }
-            long number = Long.parseLong(parts.group(2));
-            return new Run(parts.group(1), number, number);
+            long number = 0;
+            for (int i = colon + 1; i < token.length(); i++) {
+                char digit = token.charAt(i);
+                if (digit < '0' || digit > '9') {
+                    return null;
+                }
+                number = 10 * number + (digit - '0');
+            }
+            return new Run(token.substring(0, colon), number, number);
         }
 
         /** Returns this run as the overflow rows have it, which all streams share. */
@@ -93,7 +101,12 @@ public record StreamTokens(String last, List<Run> runs) {
     }
 
     private boolean has(Run asked) {
-        return runs.stream().anyMatch(run -> run.isWithin(0, asked));
+        for (Run run : runs) {
+            if (run.isWithin(0, asked)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /**
