@@ -74,7 +74,7 @@ record JmsDrainLoad(
     static Workload acknowledgingEach(JmsQueue queue) {
         Handler acknowledge = (_, message) -> message.acknowledge();
         Drain drain = listen(queue, JMSContext.CLIENT_ACKNOWLEDGE, 1, 1, acknowledge);
-        return new JmsDrainLoad(queue, queue::fill, drain);
+        return new JmsDrainLoad(queue, queue::fill, drain).atLeast(PER_LISTENER);
     }
 
     /** Each listener selects every eighth message. */
@@ -109,7 +109,8 @@ record JmsDrainLoad(
 
     /** Calls {@code receive} in a loop, as Spring's listener container does. */
     static Workload receiving(JmsQueue queue) {
-        return new JmsDrainLoad(queue, queue::fill, queue::receiveAutomatically);
+        return new JmsDrainLoad(queue, queue::fill, queue::receiveAutomatically)
+                .atLeast(PER_LISTENER);
     }
 
     /** Has no backlog: a sender publishes during the turn. The rate counts deliveries. */
