@@ -112,8 +112,10 @@ public final class JmsService {
      *     protocol specifies; must not block
      */
     public void submit(JmsRequest request, int bytes, Response response) {
+        // Once the request is in the inbox, its fields belong to the group's executor.
+        boolean isAwaited = !request.fields().is(JmsField.UNAWAITED);
         inbox.add(new Call(request, bytes, response));
-        if (!request.fields().is(JmsField.UNAWAITED)) {
+        if (isAwaited) {
             requestTurn();
         } else if (isLingering.compareAndSet(false, true)) {
             executor.schedule(LINGER_NS, this::endLinger);
