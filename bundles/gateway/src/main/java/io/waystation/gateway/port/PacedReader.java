@@ -61,6 +61,7 @@ final class PacedReader implements FrameReader {
     private long dueBytes;
 
     private boolean hasStreamEnded;
+    private boolean settlesOnWrite;
 
     PacedReader(Channel channel, PortSetup setup, Consumer<ByteBuf> decoder) {
         this.channel = channel;
@@ -80,6 +81,11 @@ final class PacedReader implements FrameReader {
     /** Returns whether bytes that the client has sent may wait for their turn. */
     boolean isBehind() {
         return intake.isPaused() || !spool.isEmpty();
+    }
+
+    /** Returns whether the socket may hold messages that count as delivered. */
+    boolean settlesOnWrite() {
+        return settlesOnWrite;
     }
 
     boolean isReading() {
@@ -256,6 +262,7 @@ final class PacedReader implements FrameReader {
 
     @Override
     public void limitSendBuffer() {
+        settlesOnWrite = true;
         if (channel.isOpen()) {
             channel.config().setOption(ChannelOption.SO_SNDBUF, SMALL_SEND_BUFFER_BYTES);
         }

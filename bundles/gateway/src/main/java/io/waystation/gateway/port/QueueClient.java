@@ -6,6 +6,8 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPromise;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.channel.socket.ChannelOutputShutdownEvent;
+import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.handler.ssl.SslHandler;
 import io.waystation.gateway.queue.QueueContext;
 import io.waystation.gateway.queue.Queues;
 import io.waystation.gateway.session.Caller;
@@ -36,6 +38,9 @@ final class QueueClient extends ChannelDuplexHandler {
 
     private static final long POLL_MS = 20;
 
+    /** How long a client that has been sent the end of the stream may be silent. */
+    private static final int LINGER_SECONDS = 60;
+
     final PacedReader reader;
 
     private final Caller caller;
@@ -44,6 +49,8 @@ final class QueueClient extends ChannelDuplexHandler {
     private final Closer closer;
     private @Nullable Queues queues;
     private @Nullable QueueListener listener;
+    private boolean isLingering;
+    private int lingeredSeconds;
 
     /** Why the plugin would close the connection now, unless the client has said goodbye. */
     private CloseReason pluginReason = CloseReason.VIOLATION;
@@ -91,7 +98,12 @@ final class QueueClient extends ChannelDuplexHandler {
 
     @Override
     public void channelRead(ChannelHandlerContext from, Object bytes) {
-        reader.onRead((ByteBuf) bytes);
+        if (isLingering) {
+            lingeredSeconds = 0;
+            ((ByteBuf) bytes).release();
+        } else {
+            reader.onRead((ByteBuf) bytes);
+        }
     }
 
     @Override
@@ -136,11 +148,33 @@ final class QueueClient extends ChannelDuplexHandler {
         } else if (queues == null || !queues.isLeaving() || pluginReason == CloseReason.STOP) {
             closer.count(pluginReason);
         }
-        from.close(promise);
+        if (reader.settlesOnWrite() && queues != null && queues.isClosed()) {
+            from.channel().closeFuture().addListener(_ -> promise.trySuccess());
+            linger((NioSocketChannel) from.channel());
+        } else {
+            from.close(promise);
+        }
+    }
+
+    /**
+     * Ends only the output, and leaves the close to the client. A closed socket would answer its
+     * next heartbeat with a reset, and discard the settled messages that it has not transmitted.
+     */
+    private void linger(NioSocketChannel socket) {
+        isLingering = true;
+        SslHandler tls = socket.pipeline().get(SslHandler.class);
+        (tls == null ? socket.newSucceededFuture() : tls.closeOutbound())
+                .addListener(_ -> socket.shutdownOutput());
     }
 
     /** Call it once a second. */
     void tick() {
+        if (isLingering) {
+            if (++lingeredSeconds > LINGER_SECONDS) {
+                caller.channel().pipeline().firstContext().close();
+            }
+            return;
+        }
         reader.tick();
         TcpPeer.State peer = reader.peer();
         if (queues != null && peer == TcpPeer.State.CLOSED) {

@@ -33,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import java.io.EOFException;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.file.Files;
@@ -126,6 +127,15 @@ class ProtocolCertificateTest {
                 client.write("CONNECT", "", "login:boss", "passcode:" + SECRET);
                 client.expectError("certificate");
             }
+        }
+    }
+
+    @Test
+    void theStreamEndsAfterTheReceiptOfADisconnect() throws Exception {
+        try (StompClient client = StompClient.connect(stompSocket(shop), "1.2")) {
+            client.confirm("SUBSCRIBE", "", "id:1", "ack:auto", "destination:/queue/ORDERS.none");
+            client.confirm("DISCONNECT", "");
+            assertThrows(EOFException.class, client::read);
         }
     }
 
