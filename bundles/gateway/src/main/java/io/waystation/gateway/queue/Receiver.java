@@ -199,11 +199,13 @@ final class Receiver implements QueueConsumer {
 
     /**
      * Returns whether the master has at most half of the credit that it could have. A request for
-     * each acknowledged message would make its acknowledgement commit alone.
+     * each acknowledged message would make its acknowledgement commit alone. A consumer with a
+     * priority needs all of its credit there, or others would get messages for which it has room.
      */
     private boolean isRunningLow() {
         return credit > 0
                 && (2 * unsent >= credit
+                        || (priority > 0 && unsent > 0)
                         || 2 * (bytesCredit + inboxBytes) < calls.outflow.consumerWindowBytes());
     }
 

@@ -1,6 +1,7 @@
 package io.waystation.jmstests.protocols;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.waystation.apiclient.ApiClient;
@@ -15,8 +16,13 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+import java.io.EOFException;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -286,6 +292,70 @@ class StompTest {
         consumer.write("NACK", "", "id:" + consumer.expectMessage("0").get("ack"));
         assertEquals("2", consumer.expectMessage("0").get("JMSXDeliveryCount"));
         subscribe("1.2").expectMessage("1");
+    }
+
+    @Test
+    void aConsumerWithAHigherPriorityGetsAllMessagesForWhichItHasRoom() throws IOException {
+        StompClient preferred =
+                subscribe("1.2", "ack:client", "activemq.prefetchSize:5", "activemq.priority:1");
+        producer.send(queue, "first");
+        preferred.confirm("ACK", "", "id:" + preferred.expectMessage("first").get("ack"));
+        StompClient other = subscribe("1.2", "receipt:r");
+        other.expect("RECEIPT");
+
+        producer.write("BEGIN", "", "transaction:t");
+        for (int i = 0; i <= 5; i++) {
+            producer.write("SEND", Integer.toString(i), toQueue, "transaction:t");
+        }
+        producer.confirm("COMMIT", "", "transaction:t");
+
+        other.expectMessage("5");
+    }
+
+    /** The node tells the master of the first acknowledgement's credit only when it is needed. */
+    @Test
+    void anAcknowledgementRestoresTheWholePrefetch() throws IOException {
+        StompClient consumer = subscribe("1.2", "ack:client-individual", "activemq.prefetchSize:5");
+        producer.send(queue, "first");
+        consumer.confirm("ACK", "", "id:" + consumer.expectMessage("first").get("ack"));
+
+        producer.send(queue, "0", "1", "2", "3", "4", "5");
+
+        for (int i = 0; i < 5; i++) {
+            consumer.expectMessage(Integer.toString(i));
+        }
+        subscribe("1.2").expectMessage("5");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false", "true"})
+    void aSlowReaderGetsItsSettledMessagesAndTheReceiptOfItsDisconnect(boolean sendsHeartbeats)
+            throws IOException {
+        String[] bodies =
+                IntStream.range(0, 100).mapToObj(i -> i + "x".repeat(4_000)).toArray(String[]::new);
+        producer.send(queue, bodies);
+        Socket socket = new Socket();
+        socket.setReceiveBufferSize(4_096);
+        socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port()));
+        StompClient reader = StompClient.connect(socket, "1.2");
+        opened.add(reader);
+        reader.write("SUBSCRIBE", "", "id:s", "ack:auto", toQueue);
+        reader.expectMessage(bodies[0]);
+
+        reader.write("DISCONNECT", "", "receipt:r");
+        int count = 1;
+        StompClient.Frame frame;
+        while ((frame = reader.read()).command().equals("MESSAGE")) {
+            assertEquals(bodies[count++], frame.body());
+            producer.send(queue + ".RESULTS", "done");
+            if (sendsHeartbeats) {
+                reader.write("\n");
+            }
+        }
+
+        assertEquals("RECEIPT", frame.command());
+        assertThrows(EOFException.class, reader::read);
+        expectInQueue(Arrays.copyOfRange(bodies, count, bodies.length));
     }
 
     @Test
