@@ -61,6 +61,12 @@ final class LazyAcknowledgements {
         }
     }
 
+    void flushIfSecured() {
+        if (pace == Pace.SECURED) {
+            flush();
+        }
+    }
+
     void flush() {
         if (held.isEmpty()) {
             return;

@@ -32,6 +32,7 @@ import javax.jms.TransactionRolledBackException;
 final class SessionWork {
 
     final SendCredit credit = new SendCredit();
+    private final WaystationConnection connection;
     private final BrokerLink link;
     private final Dispatcher dispatcher;
     private final OrderedSends sends;
@@ -51,6 +52,7 @@ final class SessionWork {
     private volatile boolean isAborted;
 
     SessionWork(WaystationConnection connection, Dispatcher dispatcher, int mode) {
+        this.connection = connection;
         link = connection.link;
         this.dispatcher = dispatcher;
         this.mode = mode;
@@ -64,11 +66,11 @@ final class SessionWork {
                         : new LazyAcknowledgements(
                                 link,
                                 waiting == Waiting.NEVER ? Pace.PROMPT : Pace.SECURED,
-                                e -> report(connection, e));
+                                this::report);
     }
 
     /** That the broker has taken a message back concerns no application that leaves it to us. */
-    private void report(WaystationConnection connection, JMSException failure) {
+    private void report(JMSException failure) {
         boolean isRedelivered =
                 failure instanceof IllegalStateException || BrokerErrors.isOutcomeUnknown(failure);
         if (waiting == Waiting.NEVER || !isAutomatic() || !isRedelivered) {
@@ -102,6 +104,7 @@ final class SessionWork {
         try (Mutex.Hold hold = link.mutex().hold()) {
             link.checkUsable();
             checkNotAborted();
+            connection.flushSecuredAcknowledgements();
             if (!isTransacted()) {
                 return sends.start(envelopes, isSynchronous, claim);
             }
@@ -206,6 +209,11 @@ final class SessionWork {
         lazy.flush();
     }
 
+    /** Sends those of them that the second socket has secured. The caller holds the mutex. */
+    void flushSecuredAcknowledgements() {
+        lazy.flushIfSecured();
+    }
+
     void acknowledge(UnitOfWork unit) throws JMSException {
         // Until now, this thread may have forwarded the messages on credit.
         boolean mayHaveCredit = receivers.addCurrent() && waiting == Waiting.IF_NEEDED;
@@ -252,6 +260,9 @@ final class SessionWork {
             throws JMSException {
         LongFunction<Request> attempt =
                 waitedMs -> link.submit(operation, fields.with(JmsField.BLOCKED_MS, waitedMs));
+        try (Mutex.Hold hold = link.mutex().hold()) {
+            connection.flushSecuredAcknowledgements();
+        }
         blocked.await(attempt.apply(0), attempt, isAbandoned);
     }
 

@@ -337,6 +337,14 @@ public class WaystationConnection implements QueueConnection, TopicConnection {
     }
 
     /**
+     * Sends the acknowledgements that have returned to the application, because its next send may
+     * need the room of their messages. The caller holds the mutex.
+     */
+    void flushSecuredAcknowledgements() {
+        sessions.forEach(session -> session.work.flushSecuredAcknowledgements());
+    }
+
+    /**
      * Returns whether messages may be delivered. Buffered messages are withheld during a failover,
      * since the broker may requeue them.
      */

@@ -2,6 +2,7 @@ package io.waystation.jmstests.failover;
 
 import static io.waystation.system.server.NodeKind.WARM;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -13,7 +14,6 @@ import io.waystation.jms.WaystationConnectionFactory;
 import io.waystation.jms.error.JmsExceptions;
 import io.waystation.jmstests.JmsFixture;
 import io.waystation.system.drill.TestCluster;
-import io.waystation.wire.jms.JmsAddress;
 import io.waystation.wire.jms.JmsCommand;
 import io.waystation.wire.jms.JmsField;
 import io.waystation.wire.jms.JmsFields;
@@ -21,6 +21,8 @@ import io.waystation.wire.jms.JmsFields;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.lang.reflect.Field;
 import java.util.ArrayDeque;
@@ -111,6 +113,35 @@ class DefaultWaitingTest extends JmsFixture {
         expectInQueue(numbers(acknowledged, 5_000));
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aSendFindsTheRoomThatAnAcknowledgementHasMade(boolean isTransacted) throws Exception {
+        limit(1, 0);
+        MessageConsumer consumer = relayed.createSession().createConsumer(queue);
+        Session refilling = relayed.createSession(isTransacted, Session.AUTO_ACKNOWLEDGE);
+        MessageProducer refill = refilling.createProducer(queue);
+
+        for (String number : numbers(0, 6 * BURST)) {
+            refill.send(refilling.createTextMessage(number));
+            if (isTransacted) {
+                refilling.commit();
+            }
+            assertEquals(number, text(next(consumer)));
+        }
+    }
+
+    @Test
+    void theAcknowledgementsOfAnIdleConnectionMakeRoomForOthers() throws Exception {
+        send(queue, numbers(0, 5_000));
+        receiveAll(5_000);
+        repeatUntilItDoesNotWait(this::acknowledgeNext);
+        limit(unacknowledged.size(), WAIT_MS);
+
+        acknowledgeNext();
+
+        assertDoesNotThrow(() -> send(queue, "next"));
+    }
+
     @Test
     void anAcknowledgementWaitsBehindAnAsynchronousSend() throws Exception {
         send(queue, numbers(0, 5_000));
@@ -188,7 +219,7 @@ class DefaultWaitingTest extends JmsFixture {
 
     @Test
     void aFullQueueFailsTheSendThatMeetsIt() throws Exception {
-        configure(Map.of("messagesMax", 100L, "blockTimeoutMs", 0L));
+        limit(100, 0);
 
         assertThrows(
                 ResourceAllocationException.class,
@@ -291,16 +322,18 @@ class DefaultWaitingTest extends JmsFixture {
         } while (!returnsSoon(last));
     }
 
-    private void configure(Map<String, Object> settings) throws JMSException {
+    private void limit(long messagesMax, long blockTimeoutMs) throws JMSException {
+        Map<String, Object> policy =
+                Map.of(
+                        "pattern",
+                        queue.getQueueName(),
+                        "messagesMax",
+                        messagesMax,
+                        "blockTimeoutMs",
+                        blockTimeoutMs);
         try (Waystation client = TestCluster.shared().connect()) {
             client.admin()
-                    .jms(
-                            JmsCommand.PUT_DESTINATION,
-                            new JmsFields()
-                                    .with(
-                                            JmsField.DESTINATION,
-                                            JmsAddress.queue(queue.getQueueName()))
-                                    .with(JmsField.PROPERTIES, settings));
+                    .jms(JmsCommand.PUT_POLICY, new JmsFields().with(JmsField.PROPERTIES, policy));
         }
     }
 

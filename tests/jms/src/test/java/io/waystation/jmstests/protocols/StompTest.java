@@ -344,13 +344,14 @@ class StompTest {
 
         reader.write("DISCONNECT", "", "receipt:r");
         int count = 1;
-        StompClient.Frame frame;
-        while ((frame = reader.read()).command().equals("MESSAGE")) {
+        StompClient.Frame frame = reader.read();
+        while (frame.command().equals("MESSAGE")) {
             assertEquals(bodies[count++], frame.body());
             producer.send(queue + ".RESULTS", "done");
             if (sendsHeartbeats) {
                 reader.write("\n");
             }
+            frame = reader.read();
         }
 
         assertEquals("RECEIPT", frame.command());

@@ -118,6 +118,18 @@ final class JmsConnectionTest {
         node.assertEmpty();
     }
 
+    /** The request has no sequence number, so a client's repeat after a failover runs again. */
+    @Test
+    void aRepeatedCreationKeepsTheMessagesOfATemporaryQueue() {
+        client.call(CREATE_DESTINATION, fields(DESTINATION, TEMPORARY));
+        other.send(message(TEMPORARY, "reply"));
+        node.crash();
+
+        client.call(CREATE_DESTINATION, fields(DESTINATION, TEMPORARY));
+
+        assertEquals(List.of("reply"), client.consume(client.open(TEMPORARY)));
+    }
+
     @Test
     void repeatsLostOutcomesAfterALongAbsence() {
         client.call(HEARTBEAT, new JmsFields());
