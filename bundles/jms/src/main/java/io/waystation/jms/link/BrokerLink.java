@@ -187,6 +187,11 @@ public final class BrokerLink {
         }
     }
 
+    /** Returns whether such a tick is still to come. The caller holds the mutex. */
+    public boolean isTickWanted() {
+        return isTickWanted;
+    }
+
     /**
      * Returns whether a {@code SEND} may have the flag {@code BATCH}. The caller holds the mutex.
      */

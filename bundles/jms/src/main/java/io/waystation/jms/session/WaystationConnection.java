@@ -341,7 +341,10 @@ public class WaystationConnection implements QueueConnection, TopicConnection {
      * need the room of their messages. The caller holds the mutex.
      */
     void flushSecuredAcknowledgements() {
-        sessions.forEach(session -> session.work.flushSecuredAcknowledgements());
+        // Whoever holds some has asked for a tick, so a mere producer need not visit each session.
+        if (link.isTickWanted()) {
+            sessions.forEach(session -> session.work.flushSecuredAcknowledgements());
+        }
     }
 
     /**
