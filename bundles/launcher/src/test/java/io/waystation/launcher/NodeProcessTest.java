@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.waystation.drill.cluster.FreePorts;
+
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -248,10 +250,7 @@ class NodeProcessTest {
                                 .formatted(home.resolveSibling("asked")),
                         "")
                 .writeTo(tree.plugins());
-        int port;
-        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            port = free.getLocalPort();
-        }
+        int port = FreePorts.allocate(1);
         try (NodeProcess node =
                 NodeProcess.start(tree, home, "run", "-D", "nameserver.port=" + port)) {
             node.await("a second READY", () -> node.out().lines().count() > 1 || !node.isAlive());

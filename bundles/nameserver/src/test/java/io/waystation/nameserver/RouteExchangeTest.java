@@ -46,8 +46,8 @@ import java.util.stream.IntStream;
 class RouteExchangeTest {
     private static final String SECRET = "the secret of the test cluster";
     private static final long TIMEOUT_NS = 180_000_000_000L;
-    private static final int FIRST_PORT = 20_000;
-    private static final int PORTS = 12_000;
+    private static final int FIRST_PORT = 16_000;
+    private static final int PORTS = 2_000;
 
     /** A shared counter, so that concurrent tests never get the same port. */
     private static final AtomicInteger NEXT_PORT =

@@ -9,8 +9,6 @@ import io.waystation.spi.alarm.ReplicaAlarm;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.reflect.Proxy;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -160,7 +158,7 @@ final class Homes implements AutoCloseable {
 
     /** Assigns new ports to the nodes, effective from their next start. */
     void move(String... homes) {
-        Stream.of(homes).forEach(home -> ports.put(home, freePort()));
+        Stream.of(homes).forEach(home -> ports.put(home, TestPorts.next()));
     }
 
     void shiftClock(String home, long offsetMs) {
@@ -189,15 +187,7 @@ final class Homes implements AutoCloseable {
     }
 
     int port(String home) {
-        return ports.computeIfAbsent(home, _ -> freePort());
-    }
-
-    private int freePort() {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getByName(HOST))) {
-            return ports.containsValue(socket.getLocalPort()) ? freePort() : socket.getLocalPort();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return ports.computeIfAbsent(home, _ -> TestPorts.next());
     }
 
     /** Returns what {@code waystation status} would show as the node's problem. */

@@ -18,7 +18,6 @@ import org.junit.jupiter.api.io.TempDir;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -312,7 +311,8 @@ class TcpTransportTest {
 
     @Test
     void discoversAllNodesFromOneSeedAndPersistsThem(@TempDir Path directory) throws IOException {
-        Map<String, Integer> ports = Map.of("n1", freePort(), "n2", freePort(), "n3", freePort());
+        Map<String, Integer> ports =
+                Map.of("n1", TestPorts.next(), "n2", TestPorts.next(), "n3", TestPorts.next());
         Set<NodeId> all = Set.of(new NodeId("n1"), new NodeId("n2"), new NodeId("n3"));
         try (TcpTransport second = start(directory, ports, "n2", "n1");
                 TcpTransport third = start(directory, ports, "n3", "n2")) {
@@ -346,11 +346,5 @@ class TcpTransportTest {
                         InetAddress.getLoopbackAddress(), ports.getOrDefault(node, 0)),
                 Cluster.SECRET,
                 (int) TimeUnit.SECONDS.toMillis(RecordingListener.TIMEOUT_S));
-    }
-
-    private static int freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
-        }
     }
 }

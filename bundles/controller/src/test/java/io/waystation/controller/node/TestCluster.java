@@ -88,7 +88,7 @@ final class TestCluster implements AutoCloseable {
      */
     private static final int FIRST_PORT = 12_000;
 
-    private static final int PORTS = 8_000;
+    private static final int PORTS = 4_000;
     private static final AtomicInteger NEXT_PORT =
             new AtomicInteger(ThreadLocalRandom.current().nextInt(PORTS));
 

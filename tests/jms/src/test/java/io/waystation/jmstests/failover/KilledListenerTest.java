@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.waystation.client.Admin;
 import io.waystation.client.ClientOptions;
 import io.waystation.client.Waystation;
+import io.waystation.drill.cluster.FreePorts;
 import io.waystation.jms.WaystationConnectionFactory;
 import io.waystation.system.drill.TestCluster;
 import io.waystation.system.server.HaProxy;
@@ -24,7 +25,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 import java.io.IOException;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -55,7 +55,7 @@ class KilledListenerTest {
     @CsvSource({"false, false", "true, false", "false, true", "true, true"})
     void losesNothingAndRepeatsOnlyTheMessageInProgress(boolean usesTls, boolean usesProxy)
             throws Exception {
-        int port = usesProxy ? freePort() : 0;
+        int port = usesProxy ? FreePorts.allocate(1) : 0;
         Map<String, String> settings = Map.of("broker.advertisedPort", Integer.toString(port));
         try (TestCluster cluster = TestCluster.standalone(PROCESS, settings).start();
                 var _ = usesProxy ? proxy(port, cluster.writableMaster().broker()) : null) {
@@ -150,11 +150,5 @@ class KilledListenerTest {
                     server node %s check
                 """
                         .formatted(port, target));
-    }
-
-    private static int freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0)) {
-            return socket.getLocalPort();
-        }
     }
 }
