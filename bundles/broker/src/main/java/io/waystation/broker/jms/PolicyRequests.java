@@ -5,7 +5,9 @@ import io.waystation.broker.jms.policy.Policies;
 import io.waystation.broker.jms.policy.Policy;
 import io.waystation.broker.jms.queue.Catalog;
 import io.waystation.broker.jms.queue.Destination;
+import io.waystation.wire.CodedMessage;
 import io.waystation.wire.jms.JmsAddress;
+import io.waystation.wire.jms.JmsError;
 import io.waystation.wire.jms.JmsField;
 import io.waystation.wire.jms.JmsFields;
 
@@ -38,7 +40,16 @@ final class PolicyRequests {
         Map<String, @Nullable Object> settings =
                 new LinkedHashMap<>(request.get(JmsField.PROPERTIES));
         settings.remove(PATTERN);
-        policies.put(Policy.parse(pattern(request), settings));
+        Policy policy = Policy.parse(pattern(request), settings);
+        if (policy.needsLevel7() && !catalog.gate().isOpenForLevel7()) {
+            throw JmsError.INVALID_REQUEST.exception(
+                    CodedMessage.of(
+                            "JMS_POLICY_LEVEL",
+                            "A policy with messageOrder, expiredNonPersistent, queue:// or topic://"
+                                + " requires feature level 7 at every site. Upgrade all nodes, then"
+                                + " run 'waystation cluster finalize-upgrade'"));
+        }
+        policies.put(policy);
     }
 
     void delete(JmsFields request) {

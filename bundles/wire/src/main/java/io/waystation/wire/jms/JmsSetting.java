@@ -65,7 +65,27 @@ public enum JmsSetting {
     AUTO_DELETE_MS("autoDeleteMs", 86_400_000L, Long.MAX_VALUE),
 
     /** The time within which a send with the same deduplication key is dropped; 0 is never. */
-    DUPLICATE_WINDOW_MS("duplicateWindowMs", 0L, Deduplication.WINDOW_SECONDS_MAX * 1_000L);
+    DUPLICATE_WINDOW_MS("duplicateWindowMs", 0L, Deduplication.WINDOW_SECONDS_MAX * 1_000L),
+
+    /** The order of the messages that arrive from now on. Feature level 7. */
+    MESSAGE_ORDER("messageOrder", JmsSetting.PRIORITY, 0),
+
+    /**
+     * Whether an expiry queue that a policy names gets non-persistent messages. Feature level 7.
+     */
+    EXPIRED_NON_PERSISTENT("expiredNonPersistent", JmsSetting.KEEP, 0);
+
+    /** Messages are delivered by priority, and then in the order of their arrival. */
+    public static final String PRIORITY = "priority";
+
+    /** Messages are delivered in the order of their arrival, whatever their priority. */
+    public static final String ARRIVAL = "arrival";
+
+    /** An expired non-persistent message moves to the expiry queue. */
+    public static final String KEEP = "keep";
+
+    /** An expired non-persistent message is deleted. */
+    public static final String DISCARD = "discard";
 
     /** A full subscription refuses or blocks its topic's producers. */
     public static final String REFUSE = "refuse";
@@ -129,6 +149,10 @@ public enum JmsSetting {
                 return Arrays.asList(REFUSE, DROP_OLDEST, DISCONNECT);
             case SLOW_DURABLE_SUBSCRIBER:
                 return Arrays.asList(REFUSE, DROP_OLDEST);
+            case MESSAGE_ORDER:
+                return Arrays.asList(PRIORITY, ARRIVAL);
+            case EXPIRED_NON_PERSISTENT:
+                return Arrays.asList(KEEP, DISCARD);
             default:
                 return Collections.emptyList();
         }

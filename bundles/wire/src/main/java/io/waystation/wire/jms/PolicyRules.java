@@ -49,7 +49,7 @@ public final class PolicyRules {
 
     /** Also refuses a pattern such as {@code ORDERS*}, which would silently match nothing. */
     private static void checkPattern(String pattern) {
-        for (String segment : DestinationPattern.parse(pattern).segments()) {
+        for (String segment : PolicyPattern.parse(pattern).names().segments()) {
             if (segment.length() > 1 && (segment.contains("*") || segment.contains(">"))) {
                 throw invalid(
                         CodedMessage.of(

@@ -25,7 +25,9 @@ public record DestinationSettings(
         String slowDurableSubscriber,
         long subscriptionExpiryMs,
         long autoDeleteMs,
-        long duplicateWindowMs) {
+        long duplicateWindowMs,
+        boolean ignoresPriority,
+        boolean discardsExpiredNonPersistent) {
 
     /** Collects the result of {@link Policies#effective}. */
     public static DestinationSettings of(List<Policies.Effective> all) {
@@ -48,7 +50,9 @@ public record DestinationSettings(
                 (String) value(all, JmsSetting.SLOW_DURABLE_SUBSCRIBER),
                 (Long) value(all, JmsSetting.SUBSCRIPTION_EXPIRY_MS),
                 (Long) value(all, JmsSetting.AUTO_DELETE_MS),
-                (Long) value(all, JmsSetting.DUPLICATE_WINDOW_MS));
+                (Long) value(all, JmsSetting.DUPLICATE_WINDOW_MS),
+                value(all, JmsSetting.MESSAGE_ORDER).equals(JmsSetting.ARRIVAL),
+                value(all, JmsSetting.EXPIRED_NON_PERSISTENT).equals(JmsSetting.DISCARD));
     }
 
     /**

@@ -149,9 +149,9 @@ public record QueuedMessage(
         return order & ARRIVAL_MASK;
     }
 
-    QueuedMessage arrivedAs(long arrival) {
+    QueuedMessage sortedAs(int priority, long arrival) {
         return new QueuedMessage(
-                (order & ~ARRIVAL_MASK) | arrival,
+                orderOf(priority) | arrival,
                 payload,
                 bytes,
                 expiresAtMs,

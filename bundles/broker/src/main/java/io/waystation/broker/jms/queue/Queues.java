@@ -73,12 +73,17 @@ public final class Queues {
     }
 
     /**
-     * Adds a message after all others of its priority. It becomes available immediately or, if it
-     * is delayed, at its due time.
+     * Adds a message after all others of its priority, or of the default priority if the
+     * destination ignores priorities. It becomes available immediately or, if it is delayed, at its
+     * due time.
      */
     public void enqueue(Subscription subscription, QueuedMessage message, long dueMs) {
         count(subscription, message);
-        QueuedMessage arrived = message.arrivedAs(rows.nextId());
+        int priority =
+                subscription.destination().settings().ignoresPriority()
+                        ? JmsProtocol.DEFAULT_PRIORITY
+                        : message.priority();
+        QueuedMessage arrived = message.sortedAs(priority, rows.nextId());
         if (dueMs > clock.wallMs() || subscription.spec().isSchedule()) {
             schedule(subscription, arrived, dueMs);
         } else {
@@ -138,12 +143,15 @@ public final class Queues {
             deadLetter(subscription, message, DeadLetter.Reason.EXPIRED);
             return;
         }
-        String name = subscription.destination().settings().expiryQueue();
+        DestinationSettings settings = subscription.destination().settings();
+        String name = settings.expiryQueue();
+        boolean keepsAll =
+                !name.equals(JmsProtocol.EXPIRY_QUEUE) && !settings.discardsExpiredNonPersistent();
         // A bridge holds only a copy of a message that expires in its destination too.
         boolean isKept =
                 !name.isEmpty()
                         && !subscription.spec().isBridge()
-                        && (!name.equals(JmsProtocol.EXPIRY_QUEUE) || isPersistent(message));
+                        && (keepsAll || isPersistent(message));
         Subscription target = isKept ? catalog.targetQueue(name) : null;
         if (target == null || target == subscription) {
             remove(subscription, message);
@@ -342,8 +350,18 @@ public final class Queues {
     void move(Subscription source, QueuedMessage message, Subscription target, long dueMs) {
         // A retry finds the origin by its id, so it must not be deleted when idle.
         catalog.declare(source.destination());
+        pass(source, message.moved(source.id(), null), target, dueMs);
+    }
+
+    /** A sort key has lost the message's priority where priorities are ignored. */
+    private void pass(Subscription source, QueuedMessage message, Subscription target, long dueMs) {
+        boolean regainsPriority =
+                source.destination().settings().ignoresPriority()
+                        && !target.destination().settings().ignoresPriority();
+        byte[] envelope = regainsPriority ? payloads.readShared(message.payload()) : null;
+        Integer priority = envelope == null ? null : JmsFields.peek(envelope, JmsField.PRIORITY);
         uncount(source, message);
-        enqueue(target, message.moved(source.id(), null), dueMs);
+        enqueue(target, priority == null ? message : message.sortedAs(priority, 0), dueMs);
     }
 
     /**
@@ -401,8 +419,7 @@ public final class Queues {
             DeadLetter.Reason reason,
             String detail) {
         DeadLetter cause = DeadLetter.of(source, message, reason, detail, clock.wallMs());
-        uncount(source, message);
-        enqueue(target, message.moved(source.id(), cause), 0);
+        pass(source, message.moved(source.id(), cause), target, 0);
     }
 
     void schedule(Subscription subscription, QueuedMessage message, long dueMs) {

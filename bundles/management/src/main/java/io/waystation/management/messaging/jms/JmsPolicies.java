@@ -11,9 +11,9 @@ import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.Role;
 import io.waystation.management.core.connect.Cluster;
 import io.waystation.wire.WireException;
-import io.waystation.wire.jms.DestinationPattern;
 import io.waystation.wire.jms.JmsCommand;
 import io.waystation.wire.jms.JmsFields;
+import io.waystation.wire.jms.PolicyPattern;
 
 import java.util.HashMap;
 import java.util.List;
@@ -60,9 +60,11 @@ public final class JmsPolicies {
         return context.preview(
                 PUT_JMS_POLICY,
                 () -> {
-                    DestinationPattern pattern = parse(name);
+                    PolicyPattern pattern = parse(name);
                     return jms.destinations().stream()
-                            .filter(each -> pattern.matches(each.name()))
+                            .filter(each ->
+                                    pattern.matches(
+                                            each.kind() == DestinationKind.QUEUE, each.name()))
                             .toList();
                 });
     }
@@ -105,9 +107,9 @@ public final class JmsPolicies {
                                         new JmsFields(), Map.of(PATTERN, parse(name).text()))));
     }
 
-    private static DestinationPattern parse(String pattern) {
+    private static PolicyPattern parse(String pattern) {
         try {
-            return DestinationPattern.parse(pattern);
+            return PolicyPattern.parse(pattern);
         } catch (WireException e) {
             throw new ManagementException(Reason.INVALID, ClientErrors.text(e), e);
         }
