@@ -7,4 +7,6 @@ import java.util.List;
 
 /** A protocol plugin with the answers that it gave when it was added. */
 record Plugin(
-        ProtocolProvider provider, InetSocketAddress address, List<String> applicationProtocols) {}
+        ProtocolProvider provider,
+        List<InetSocketAddress> addresses,
+        List<String> applicationProtocols) {}

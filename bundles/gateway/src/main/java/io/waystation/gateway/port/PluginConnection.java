@@ -29,6 +29,7 @@ import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.SocketException;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -59,6 +60,7 @@ final class PluginConnection extends ChannelDuplexHandler implements ClientConne
     private static final int VERSION_CHARS_MAX = 64;
 
     private final Channel channel;
+    private final int port;
     private final Plugin plugin;
     private final PortSetup setup;
     private final PortCounts counts;
@@ -92,6 +94,7 @@ final class PluginConnection extends ChannelDuplexHandler implements ClientConne
             Caller caller,
             LogLimiter logLimiter) {
         channel = caller.channel();
+        port = channel.localAddress() instanceof InetSocketAddress local ? local.getPort() : 0;
         this.setup = setup;
         this.counts = counts;
         this.plugin = plugin;
@@ -121,6 +124,11 @@ final class PluginConnection extends ChannelDuplexHandler implements ClientConne
     /** Completes when the socket has closed, and the client's sends are stored. Thread-safe. */
     CompletableFuture<Void> finished() {
         return finished;
+    }
+
+    /** Returns the port that has accepted the connection. Thread-safe. */
+    int port() {
+        return port;
     }
 
     /** Thread-safe. */

@@ -12,14 +12,18 @@ import java.util.List;
  *     collide
  */
 public record PortChoice(InetAddress bind, List<String> configured, boolean sharesHost) {
-    InetSocketAddress address(String protocol, int defaultPort) {
+    /** Returns at least one address. Their number does not depend on the default port. */
+    List<InetSocketAddress> addresses(String protocol, int defaultPort) {
         String prefix = protocol + "@";
-        int port =
+        List<InetSocketAddress> listed =
                 configured.stream()
                         .filter(entry -> entry.startsWith(prefix))
                         .map(entry -> Integer.parseInt(entry.substring(prefix.length())))
-                        .findFirst()
-                        .orElse(sharesHost ? 0 : defaultPort);
-        return new InetSocketAddress(bind, port);
+                        .distinct()
+                        .map(port -> new InetSocketAddress(bind, port))
+                        .toList();
+        return listed.isEmpty()
+                ? List.of(new InetSocketAddress(bind, sharesHost ? 0 : defaultPort))
+                : listed;
     }
 }

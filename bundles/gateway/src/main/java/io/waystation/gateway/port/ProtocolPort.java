@@ -7,29 +7,24 @@ import io.waystation.internal.alarm.SharedLimit;
 import io.waystation.spi.alarm.ReplicaAlarm;
 import io.waystation.spi.management.PluginMetric;
 import io.waystation.spi.protocol.ProtocolProvider;
-import io.waystation.wire.net.Acceptor;
 
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * The listening socket of one protocol, which follows the installed plugins and the operator's
+ * The listening sockets of one protocol, which follow the installed plugins and the operator's
  * choice. Thread-safe; only {@link #remove} blocks.
  */
-@SuppressWarnings({"FutureReturnValueIgnored", "ReferenceEquality"})
+@SuppressWarnings("ReferenceEquality")
 final class ProtocolPort {
-    private static final Logger LOG = LoggerFactory.getLogger(ProtocolPort.class);
-
     /**
      * How long the socket stays open without a plugin. Clients queue in it during a replacement.
      */
@@ -49,14 +44,10 @@ final class ProtocolPort {
     private final List<PluginServer> servers = new ArrayList<>();
 
     private @Nullable PluginServer accepting;
-    private @Nullable Acceptor socket;
-    private @Nullable InetSocketAddress requested;
 
-    /** The last address that was bound. A port that the system chose is reopened under it. */
-    private @Nullable InetSocketAddress lastBound;
+    /** One socket for each address of a plugin, in their order. */
+    private final List<ListeningSocket> sockets = new ArrayList<>();
 
-    private boolean isBinding;
-    private String bindFailure = "";
     private long removedNs;
     private boolean isClosed;
 
@@ -69,6 +60,9 @@ final class ProtocolPort {
 
     synchronized void add(Plugin plugin) {
         plugins.add(plugin);
+        while (sockets.size() < plugin.addresses().size()) {
+            sockets.add(new ListeningSocket(this, name));
+        }
         reconcile();
     }
 
@@ -107,22 +101,20 @@ final class ProtocolPort {
         return setup.isolation().isIsolated() ? State.ISOLATED : null;
     }
 
-    /** Opens, pauses or closes the socket as the current plugins and settings require. */
+    /** Opens, pauses or closes the sockets as the current plugins and settings require. */
     synchronized void reconcile() {
         boolean isWanted = isWanted();
         Plugin plugin = isWanted && !plugins.isEmpty() ? plugins.getFirst() : null;
-        if (plugin == null) {
-            bindFailure = "";
-            if (!isWanted || System.nanoTime() - removedNs > REPLACEMENT_NS) {
-                closeSocket();
+        for (int i = 0; i < sockets.size(); i++) {
+            ListeningSocket socket = sockets.get(i);
+            if (plugin != null) {
+                socket.listen(plugin.addresses().get(i), setup.acceptor(), this::accept);
+            } else {
+                socket.pause();
+                if (!isWanted || System.nanoTime() - removedNs > REPLACEMENT_NS) {
+                    socket.close(obstacle());
+                }
             }
-        } else if (!plugin.address().equals(requested)) {
-            closeSocket();
-        }
-        if (socket != null) {
-            socket.setPaused(plugin == null);
-        } else if (plugin != null && !isBinding) {
-            bind(plugin.address());
         }
         PluginServer server = accepting;
         if (server != null && !server.plugin().equals(plugin)) {
@@ -133,49 +125,6 @@ final class ProtocolPort {
 
     private synchronized void forget(PluginServer server) {
         servers.remove(server);
-    }
-
-    private void bind(InetSocketAddress address) {
-        InetSocketAddress actual =
-                address.equals(requested) && lastBound != null ? lastBound : address;
-        isBinding = true;
-        requested = address;
-        lastBound = null;
-        Acceptor.open(actual, setup.acceptor(), this::accept)
-                .whenComplete((opened, failure) -> bound(actual, opened, failure));
-    }
-
-    private synchronized void bound(
-            InetSocketAddress address, Acceptor opened, @Nullable Throwable failure) {
-        isBinding = false;
-        if (failure == null) {
-            socket = opened;
-            lastBound = opened.address();
-            bindFailure = "";
-            LOG.info("Protocol {} listening on {}", name, describe(opened.address()));
-            reconcile();
-            return;
-        }
-        String text =
-                "The port of protocol %s, %s, cannot be opened (%s): stop the process that uses it, or set protocol.ports=%s@PORT. The node retries every second"
-                        .formatted(name, describe(address), failure.getMessage(), name);
-        if (bindFailure.isEmpty()) {
-            LOG.warn("{}", text);
-        }
-        bindFailure = text;
-    }
-
-    private static String describe(InetSocketAddress address) {
-        return address.getAddress().getHostAddress() + ":" + address.getPort();
-    }
-
-    private void closeSocket() {
-        if (socket != null) {
-            socket.close();
-            socket = null;
-            State cause = obstacle();
-            LOG.info("Protocol {} stopped listening{}", name, cause == null ? "" : ": " + cause);
-        }
     }
 
     private synchronized void accept(Channel channel) {
@@ -198,21 +147,21 @@ final class ProtocolPort {
         return servers.stream().flatMap(PluginServer::open).toList();
     }
 
-    synchronized Optional<ClientPort> status() {
-        if (plugins.isEmpty()) {
-            return Optional.empty();
-        }
-        InetSocketAddress address =
-                socket == null ? plugins.getFirst().address() : socket.address();
-        return Optional.of(new ClientPort(name, state(), describe(address), connections()));
+    /** Returns the state of each socket, or nothing without a plugin. */
+    synchronized List<ClientPort> statuses() {
+        return plugins.isEmpty()
+                ? List.of()
+                : IntStream.range(0, sockets.size()).mapToObj(this::status).toList();
     }
 
-    private State state() {
-        if (socket != null) {
-            return State.LISTENING;
-        }
-        return Objects.requireNonNullElse(
-                obstacle(), bindFailure.isEmpty() ? State.STARTING : State.FAILED);
+    private ClientPort status(int index) {
+        ListeningSocket socket = sockets.get(index);
+        InetSocketAddress address = socket.addressOr(plugins.getFirst().addresses().get(index));
+        return new ClientPort(
+                name,
+                socket.state(obstacle()),
+                ListeningSocket.describe(address),
+                (int) open().stream().filter(each -> each.port() == address.getPort()).count());
     }
 
     Stream<ReplicaAlarm> alarms() {
@@ -220,10 +169,14 @@ final class ProtocolPort {
     }
 
     private synchronized Optional<ReplicaAlarm> socketAlarm() {
-        return bindFailure.isEmpty()
-                ? SharedLimit.ofConnections("protocol " + name, PluginServer.CONNECTIONS_MAX)
-                        .alarm(connections())
-                : Optional.of(new ReplicaAlarm("PROTOCOL_PORT", name, 0, bindFailure));
+        return sockets.stream()
+                .map(ListeningSocket::failure)
+                .filter(failure -> !failure.isEmpty())
+                .findFirst()
+                .map(failure -> new ReplicaAlarm("PROTOCOL_PORT", name, 0, failure))
+                .or(() ->
+                        SharedLimit.ofConnections("protocol " + name, PluginServer.CONNECTIONS_MAX)
+                                .alarm(connections()));
     }
 
     synchronized List<PluginMetric> metrics() {

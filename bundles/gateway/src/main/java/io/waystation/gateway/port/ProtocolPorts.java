@@ -63,7 +63,7 @@ public final class ProtocolPorts implements OpenConnections, AutoCloseable {
             Plugin plugin =
                     new Plugin(
                             provider,
-                            setup.choice().address(name, provider.defaultPort()),
+                            setup.choice().addresses(name, provider.defaultPort()),
                             List.copyOf(provider.applicationProtocols()));
             ports.computeIfAbsent(name, _ -> new ProtocolPort(name, setup, this::connected))
                     .add(plugin);
@@ -86,10 +86,10 @@ public final class ProtocolPorts implements OpenConnections, AutoCloseable {
         ports.values().forEach(port -> port.remove(provider));
     }
 
-    /** Returns the state of each installed protocol, ordered by name. */
+    /** Returns the state of each port of the installed protocols, ordered by name. */
     public List<ClientPort> statuses() {
         return new TreeMap<>(ports)
-                .values().stream().flatMap(port -> port.status().stream()).toList();
+                .values().stream().flatMap(port -> port.statuses().stream()).toList();
     }
 
     @Override

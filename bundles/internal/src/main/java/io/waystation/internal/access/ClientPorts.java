@@ -7,6 +7,6 @@ import java.util.List;
 /** The node service that reports the ports of protocol plugins. */
 @ProviderType
 public interface ClientPorts {
-    /** Returns the port of each running plugin, by protocol name. Thread-safe and non-blocking. */
+    /** Returns the ports of each running plugin, by protocol name. Thread-safe and non-blocking. */
     List<ClientPort> ports();
 }

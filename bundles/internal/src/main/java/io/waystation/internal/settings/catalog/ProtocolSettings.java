@@ -14,11 +14,11 @@ final class ProtocolSettings {
                             "protocol.ports",
                             new ProtocolPorts(),
                             "",
-                            "Ports of protocol plugins, such as grpc@8081; 0 chooses a free port. A"
-                                    + " protocol that is not listed uses its own default, 8081 for"
-                                    + " grpc. It chooses a free port instead if bind.address is"
-                                    + " loopback and nameserver.port is not the default, as when"
-                                    + " several nodes share a host."));
+                            "Ports of protocol plugins, such as grpc@8081; 0 chooses a free port."
+                                + " List a protocol twice for a second port. A protocol that is not"
+                                + " listed uses its own default, 8081 for grpc. It chooses a free"
+                                + " port instead if bind.address is loopback and nameserver.port is"
+                                + " not the default, as when several nodes share a host."));
 
     private ProtocolSettings() {}
 

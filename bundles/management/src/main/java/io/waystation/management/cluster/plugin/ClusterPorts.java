@@ -61,6 +61,7 @@ public final class ClusterPorts {
                 .flatMap(source -> source.ports().stream())
                 .filter(port -> port.state() == ClientPort.State.FAILED)
                 .map(ClientPort::protocol)
+                .distinct()
                 .toList();
     }
 

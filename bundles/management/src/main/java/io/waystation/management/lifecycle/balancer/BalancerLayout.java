@@ -17,7 +17,9 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -57,13 +59,7 @@ record BalancerLayout(
                 Kind.EXTERNAL_NAME_SERVERS,
                 "external-nameservers",
                 node -> address(node, node.ports().getOrDefault("external.port", 0)));
-        for (String protocol : protocols()) {
-            addShared(
-                    listeners,
-                    Kind.PROTOCOL,
-                    "protocol-" + protocol,
-                    node -> address(node, protocolPort(node, protocol)));
-        }
+        protocols().forEach(protocol -> addProtocol(listeners, protocol));
         Map<Integer, String> taken = new HashMap<>();
         listeners.forEach(listener -> claim(taken, listener.port(), listener.name()));
         List<GroupName> groups =
@@ -173,10 +169,31 @@ record BalancerLayout(
         return listening().map(NodePort::protocol).distinct().sorted().toList();
     }
 
+    /** Adds a listener for each port that a node has for a protocol. */
+    private void addProtocol(List<Listener> listeners, String protocol) {
+        List<NodePort> ports =
+                listening().filter(port -> port.protocol().equals(protocol)).toList();
+        new TreeMap<>(ports.stream().collect(Collectors.groupingBy(this::rank)))
+                .forEach((rank, same) ->
+                        addShared(
+                                listeners,
+                                Kind.PROTOCOL,
+                                "protocol-" + protocol + (rank == 0 ? "" : "-" + (rank + 1)),
+                                node -> address(node, protocolPort(node, same))));
+    }
+
+    /** Returns how many ports of the same node and protocol precede a port. */
+    private long rank(NodePort port) {
+        return protocolPorts.stream()
+                .takeWhile(each -> !each.equals(port))
+                .filter(each -> each.node().equals(port.node()))
+                .filter(each -> each.protocol().equals(port.protocol()))
+                .count();
+    }
+
     /** Returns a node's port, or that of another node if it does not listen now. */
-    private int protocolPort(NodeInfo node, String protocol) {
-        return listening()
-                .filter(port -> port.protocol().equals(protocol))
+    private static int protocolPort(NodeInfo node, List<NodePort> ports) {
+        return ports.stream()
                 .min(Comparator.comparing(port -> !port.node().equals(node.id().value())))
                 .map(port -> portOf(port.address()))
                 .orElse(0);

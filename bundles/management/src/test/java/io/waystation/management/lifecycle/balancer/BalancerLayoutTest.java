@@ -41,6 +41,19 @@ final class BalancerLayoutTest {
     }
 
     @Test
+    void aSecondPortOfAProtocolGetsItsOwnListener() {
+        List<NodePort> ports =
+                List.of(
+                        new NodePort("n1", "stomp", NodePort.State.FAILED, "0.0.0.0:1", 0),
+                        new NodePort("n1", "stomp", NodePort.State.LISTENING, "0.0.0.0:2", 0),
+                        new NodePort("n2", "stomp", NodePort.State.LISTENING, "0.0.0.0:3", 0),
+                        new NodePort("n2", "stomp", NodePort.State.LISTENING, "0.0.0.0:4", 0));
+        assertEquals(
+                List.of("protocol-stomp 3 []  [n1:3, n2:3]", "protocol-stomp-2 2 []  [n1:2, n2:4]"),
+                describe(PublishedAddress.NONE, OtherSite.NONE, ports).subList(2, 4));
+    }
+
+    @Test
     void aVipPortYieldsToAnotherListener() {
         assertEquals(
                 "group-g1 10923 [] /health/master/g1 [n1:10911, n2:20911]",
@@ -58,6 +71,16 @@ final class BalancerLayoutTest {
     }
 
     private static List<String> describe(PublishedAddress first, OtherSite other) {
+        return describe(
+                first,
+                other,
+                List.of(
+                        new NodePort("n1", "grpc", NodePort.State.LISTENING, "0.0.0.0:8081", 0),
+                        new NodePort("n2", "", NodePort.State.UNKNOWN, "", -1)));
+    }
+
+    private static List<String> describe(
+            PublishedAddress first, OtherSite other, List<NodePort> ports) {
         Topology topology =
                 new Topology(
                         1,
@@ -68,10 +91,6 @@ final class BalancerLayoutTest {
                         Map.of(G1, group(G1, 0), G2, group(G2, 10)),
                         Set.of(),
                         G1);
-        List<NodePort> ports =
-                List.of(
-                        new NodePort("n1", "grpc", NodePort.State.LISTENING, "0.0.0.0:8081", 0),
-                        new NodePort("n2", "", NodePort.State.UNKNOWN, "", -1));
         return new BalancerLayout(topology, Map.of(G1, first), Map.of("n2", 20_911), ports, other)
                 .listeners().stream()
                         .map(each ->
