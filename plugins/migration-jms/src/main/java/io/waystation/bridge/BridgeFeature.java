@@ -1,5 +1,6 @@
 package io.waystation.bridge;
 
+import io.waystation.bridge.activemq.ActiveMqImports;
 import io.waystation.bridge.config.Definitions;
 import io.waystation.bridge.run.BridgeMonitor;
 import io.waystation.bridge.run.ClusterBridges;
@@ -29,7 +30,7 @@ import java.util.List;
 public final class BridgeFeature implements ManagementFeature {
     @Override
     public List<Class<?>> endpoints() {
-        return List.of(Bridges.class, RemoteBrokers.class);
+        return List.of(Bridges.class, RemoteBrokers.class, ActiveMqImports.class);
     }
 
     @Override

@@ -27,8 +27,10 @@ import java.util.stream.Collectors;
 @Command(
         name = "migrate",
         description = {
-            "Moves the applications of a running RocketMQ cluster here, and back.",
-            "Requires 'waystation plugin install migration-rocketmq'."
+            "Moves the applications of a running RocketMQ cluster here, and back, or imports the"
+                    + " configuration of ActiveMQ.",
+            "Requires 'waystation plugin install migration-rocketmq', or 'migration-jms' for"
+                    + " ActiveMQ."
         },
         subcommands = {
             StartMigration.class,
@@ -37,7 +39,8 @@ import java.util.stream.Collectors;
             MigrateCommand.Switch.class,
             MigrateCommand.Rollback.class,
             MigrateCommand.Finish.class,
-            MigrateCommand.Cancel.class
+            MigrateCommand.Cancel.class,
+            ImportActiveMq.class
         })
 public final class MigrateCommand extends CommandGroup {
 

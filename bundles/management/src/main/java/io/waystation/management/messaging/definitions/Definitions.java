@@ -95,6 +95,14 @@ public final class Definitions {
         out.write(export().getBytes(StandardCharsets.UTF_8));
     }
 
+    /** Returns a file with the entries of each section. Empty sections are omitted. */
+    public static String format(Map<String, List<Map<String, Object>>> sections) {
+        Map<String, Object> file = new LinkedHashMap<>(Map.of(VERSION, 1));
+        file.putAll(sections);
+        file.values().removeIf(List.of()::equals);
+        return YamlText.format(file);
+    }
+
     private static String format(String key, Supplier<Section> section) {
         try {
             return section.get()

@@ -7,6 +7,7 @@ import io.waystation.management.ManagementException.Reason;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -16,12 +17,12 @@ import java.util.stream.Stream;
  * (docs/design/plugins.md#optional-plugins).
  */
 public enum OptionalPlugin {
-    MIGRATION_ROCKETMQ("migration-rocketmq", "/migration", DocumentType.MIGRATION),
-    MIGRATION_JMS("migration-jms", "/bridge", DocumentType.BRIDGES),
-    PROTOCOL_HTTP("protocol-http", null, null),
-    PROTOCOL_OPENWIRE("protocol-openwire", null, null),
-    PROTOCOL_AMQP("protocol-amqp", null, null),
-    PROTOCOL_STOMP("protocol-stomp", null, null);
+    MIGRATION_ROCKETMQ("migration-rocketmq", DocumentType.MIGRATION, "/migration"),
+    MIGRATION_JMS("migration-jms", DocumentType.BRIDGES, "/bridge", "/activemq"),
+    PROTOCOL_HTTP("protocol-http", null),
+    PROTOCOL_OPENWIRE("protocol-openwire", null),
+    PROTOCOL_AMQP("protocol-amqp", null),
+    PROTOCOL_STOMP("protocol-stomp", null);
 
     /** The value of the document of a plugin that is installed. */
     public static final String INSTALLED = "installed";
@@ -30,14 +31,15 @@ public enum OptionalPlugin {
 
     private final String symbolicName;
 
-    /** Null for a plugin without routes in the HTTP API. */
-    private final @Nullable String pathPrefix;
+    /** The prefixes of the plugin's routes in the HTTP API. */
+    @SuppressWarnings("ImmutableEnumChecker") // The list is unmodifiable.
+    private final List<String> pathPrefixes;
 
     private final @Nullable DocumentType state;
 
-    OptionalPlugin(String symbolicName, @Nullable String pathPrefix, @Nullable DocumentType state) {
+    OptionalPlugin(String symbolicName, @Nullable DocumentType state, String... pathPrefixes) {
         this.symbolicName = symbolicName;
-        this.pathPrefix = pathPrefix;
+        this.pathPrefixes = List.of(pathPrefixes);
         this.state = state;
     }
 
@@ -49,7 +51,7 @@ public enum OptionalPlugin {
     /** Returns the plugin to which a path of the HTTP API belongs. */
     public static Optional<OptionalPlugin> serving(String path) {
         return Stream.of(values())
-                .filter(each -> each.pathPrefix != null && path.startsWith(each.pathPrefix))
+                .filter(each -> each.pathPrefixes.stream().anyMatch(path::startsWith))
                 .findFirst();
     }
 

@@ -1,0 +1,175 @@
+package io.waystation.bridge.activemq;
+
+import io.waystation.management.Action;
+import io.waystation.management.ActionContext;
+import io.waystation.management.Change;
+import io.waystation.management.Default;
+import io.waystation.management.Endpoint;
+import io.waystation.management.ManagementException;
+import io.waystation.management.ManagementException.Reason;
+import io.waystation.management.Role;
+import io.waystation.management.cluster.plugin.rollout.OptionalPlugins;
+import io.waystation.management.messaging.definitions.DefinitionChange;
+import io.waystation.management.messaging.definitions.DefinitionChange.Effect;
+import io.waystation.management.messaging.definitions.Definitions;
+import io.waystation.management.security.acl.AccessControl;
+import io.waystation.management.security.acl.ClientUser;
+import io.waystation.management.security.acl.ClientUsers;
+import io.waystation.management.security.acl.NewClientUser;
+import io.waystation.spi.text.Text;
+
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Gatherers;
+
+/**
+ * Imports ActiveMQ's configuration for one operator. Each change goes through the feature of its
+ * object, with that feature's role check and audit record. Thread-safe; its methods block.
+ */
+public final class ActiveMqImports {
+    /** A preview shows which client users exist, so it needs the same role as the import. */
+    public static final Action IMPORT_ACTIVEMQ =
+            Action.of("IMPORT_ACTIVEMQ", Role.ADMINISTRATOR).previewedBy(Role.ADMINISTRATOR);
+
+    /** The total size of the files of one import. */
+    public static final int BYTES_MAX = 2 << 20;
+
+    /** The number of files of one import. */
+    public static final int FILES_MAX = 50;
+
+    private final ActionContext context;
+    private final Definitions definitions;
+    private final ClientUsers users;
+    private final OptionalPlugins plugins;
+
+    public ActiveMqImports(
+            ActionContext context,
+            Definitions definitions,
+            ClientUsers users,
+            OptionalPlugins plugins) {
+        this.context = context;
+        this.definitions = definitions;
+        this.users = users;
+        this.plugins = plugins;
+    }
+
+    /**
+     * Assesses the files and then, unless {@code preview} is set, imports them. It can be repeated.
+     *
+     * @param files the content of each file in Base64, by its name without a directory
+     * @param force whether to accept that clients gain access which ActiveMQ denies
+     */
+    @Endpoint(
+            route = "POST /activemq/import",
+            action = "IMPORT_ACTIVEMQ",
+            summary =
+                    "Imports activemq.xml and its files, given in Base64 by name, or only assesses"
+                            + " them")
+    public Assessment run(
+            Map<String, String> files,
+            @Default("false") boolean preview,
+            @Default("false") boolean force) {
+        return preview
+                ? context.preview(IMPORT_ACTIVEMQ, () -> assess(files, false, force))
+                : context.apply(
+                        IMPORT_ACTIVEMQ,
+                        new Change(files.size() + " files", "", force ? "forced" : ""),
+                        () -> assess(files, true, force));
+    }
+
+    private Assessment assess(Map<String, String> files, boolean applies, boolean force) {
+        List<ClientUser> existing = users.list();
+        Installation source = Installation.read(decode(files), existing);
+        byte[] file = source.definitions().getBytes(StandardCharsets.UTF_8);
+        List<Text> notes = describe(definitions.apply(file, true));
+        List<Text> risks = new ArrayList<>(source.risks());
+        AccessControl control = users.accessControl();
+        boolean needsControl = source.isRestricted() && !control.on();
+        boolean turnsOn = needsControl && !control.chosen() && !source.users().isEmpty();
+        if (turnsOn) {
+            notes.add(
+                    Text.of(
+                            "ACTIVEMQ_ACCESS_CONTROL",
+                            "The import turns access control on, so every client needs a user"));
+        } else if (needsControl && !control.closed()) {
+            risks.add(
+                    Text.of(
+                            "ACTIVEMQ_ACCESS_OPEN",
+                            "ActiveMQ restricts access, but this cluster admits everybody until you"
+                                    + " turn access control on"));
+        }
+        if (!source.plugins().isEmpty()) {
+            notes.add(
+                    Text.of(
+                            "ACTIVEMQ_PLUGINS",
+                            "The import installs {0}",
+                            String.join(", ", source.plugins())));
+        }
+        List<Text> obstacles = force ? List.of() : risks;
+        if (applies) {
+            ManagementException.requireNone(obstacles);
+            // The users come first, or the definitions would create them with unknown keys.
+            addUsers(source.users(), existing);
+            List<DefinitionChange> _ = definitions.apply(file, false);
+            if (turnsOn) {
+                users.switchAccessControl(true);
+            }
+            // The ports open last, when the permissions are in force.
+            source.plugins().forEach(plugins::install);
+        }
+        return new Assessment(source.items(), notes, obstacles, source.definitions());
+    }
+
+    private void addUsers(List<NewClientUser> imported, List<ClientUser> existing) {
+        Set<ClientUser> present = Set.copyOf(existing);
+        imported.stream()
+                .filter(each -> !present.contains(each.user()))
+                .gather(Gatherers.windowFixed(ClientUsers.BATCH_MAX))
+                .forEach(users::addAll);
+    }
+
+    private static List<Text> describe(List<DefinitionChange> changes) {
+        List<Text> notes = new ArrayList<>();
+        notes.add(
+                Text.of(
+                        "ACTIVEMQ_CREATED",
+                        "New objects: {0}",
+                        changes.stream().filter(each -> each.effect() == Effect.CREATE).count()));
+        for (DefinitionChange change : changes) {
+            if (change.effect() == Effect.CHANGE) {
+                notes.add(
+                        Text.of(
+                                "ACTIVEMQ_CHANGED",
+                                "The import changes the existing {0} to {1}",
+                                change.name(),
+                                change.after()));
+            }
+        }
+        return notes;
+    }
+
+    private static Map<String, byte[]> decode(Map<String, String> files) {
+        Map<String, byte[]> decoded = new LinkedHashMap<>();
+        try {
+            files.forEach((name, text) -> decoded.put(name, Base64.getDecoder().decode(text)));
+        } catch (IllegalArgumentException e) {
+            throw Reason.INVALID
+                    .because("ACTIVEMQ_BASE64", "The content of each file must be in Base64")
+                    .causedBy(e);
+        }
+        if (decoded.isEmpty()
+                || decoded.size() > FILES_MAX
+                || decoded.values().stream().mapToLong(file -> file.length).sum() > BYTES_MAX) {
+            throw Reason.INVALID.because(
+                    "ACTIVEMQ_FILES",
+                    "An import takes 1 to {0} files with 2 MiB in all",
+                    FILES_MAX);
+        }
+        return decoded;
+    }
+}

@@ -1,0 +1,90 @@
+package io.waystation.bridge.activemq;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.waystation.simulation.embedded.ApiPort;
+import io.waystation.simulation.embedded.EmbeddedNode;
+import io.waystation.simulation.embedded.NodeApi;
+import io.waystation.simulation.embedded.OptionalBundles;
+import io.waystation.simulation.site.SiteNodes;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Imports into a node with the command. */
+@Tag("full")
+@Tag("migration")
+final class ActiveMqImportTest {
+    @TempDir private Path directory;
+
+    @Test
+    void importsOnlyWithConsentAndCanBeRepeated() throws Exception {
+        try (SiteNodes nodes = new SiteNodes(directory.resolve("nodes"))) {
+            nodes.startStandalone("a1");
+            NodeApi admin = nodes.administrator("a1");
+            OptionalBundles.installAll(admin);
+            EmbeddedNode node = nodes.node("a1");
+            Map<String, byte[]> files = Samples.shop("activemq.xml", "billing, shops", "billing");
+
+            String yaml = migrate(node, Samples.shop(), "--definitions");
+            assertTrue(yaml.contains("name: ORDERS.IN"), yaml);
+            String refusal =
+                    assertThrows(NodeApi.Refused.class, () -> post(admin, files)).getMessage();
+            assertTrue(refusal.contains("admin right"), refusal);
+            assertEquals(0, admin.get("/client-users").size());
+
+            String report = migrate(node, files, "--force");
+            assertTrue(report.contains("turns access control on"), report);
+            assertTrue(admin.get("/access-control").path("on").asBoolean());
+            assertEquals(
+                    List.of("billing", "intern", "shop"),
+                    admin.get("/client-users").findValuesAsText("accessKey"));
+            assertTrue(
+                    admin.get("/jms/queues/ORDERS.IN/settings")
+                            .toString()
+                            .contains("DLQ.ORDERS.IN"));
+            assertEquals(
+                    0, admin.upload("/definitions", yaml.getBytes(StandardCharsets.UTF_8)).size());
+            assertTrue(migrate(node, files, "--force").contains("New objects: 0."));
+            assertFalse(admin.get("/audit").toString().contains("-password"));
+
+            admin.post("/access-control", Map.of("on", false));
+            refusal =
+                    assertThrows(NodeApi.Refused.class, () -> post(admin, Samples.shop()))
+                            .getMessage();
+            assertTrue(refusal.contains("admits everybody"), refusal);
+        }
+    }
+
+    private static void post(NodeApi admin, Map<String, byte[]> files) {
+        Map<String, String> encoded = new HashMap<>();
+        files.forEach((name, file) -> encoded.put(name, Base64.getEncoder().encodeToString(file)));
+        admin.post("/activemq/import", Map.of("files", encoded));
+    }
+
+    private String migrate(EmbeddedNode node, Map<String, byte[]> files, String option)
+            throws IOException {
+        List<String> command = new ArrayList<>(List.of("migrate", "activemq", option));
+        for (Map.Entry<String, byte[]> file : files.entrySet()) {
+            command.add(Files.write(directory.resolve(file.getKey()), file.getValue()).toString());
+        }
+        try (ApiPort port = new ApiPort(node)) {
+            port.signInAsAdministrator();
+            return node.execute(command.toArray(String[]::new));
+        }
+    }
+}
