@@ -45,7 +45,7 @@ final class ViewsTest {
     @Test
     void everyHelpLinkLeadsToAHeadingOfTheManual() throws IOException {
         List<String> links = helpOfPluginTabs();
-        assertEquals(2, links.size(), "the tabs of the two migration plugins");
+        assertEquals(3, links.size(), "the tabs of the two migration plugins");
         Views.MENU.pages().map(Menu.Page::help).forEach(links::add);
         for (String link : links) {
             String[] help = link.split("#", 2);
