@@ -60,7 +60,7 @@ final class AdminRequests {
             DeletedDestinations deleted) {
         this.deleted = deleted;
         this.clients = clients;
-        this.republisher = clients.republisher(store);
+        this.republisher = clients.republisher(store, deleted);
         this.store = store;
         this.catalog = store.catalog();
         this.policies = new PolicyRequests(catalog);
@@ -95,7 +95,7 @@ final class AdminRequests {
                 && request.get(JmsField.SELECTOR, "").isBlank()) {
             deleted.discardPurges(destination(request).address());
         }
-        clients.purge(request, isUndoable ? deleted : null, reply);
+        clients.purge(request, deleted, isUndoable, reply);
     }
 
     private JmsFields executeNow(Caller caller, JmsFields request) {

@@ -6,6 +6,7 @@ import io.waystation.internal.replication.KeptMessage;
 import io.waystation.internal.replication.KeptTail;
 import io.waystation.internal.store.GroupStore;
 import io.waystation.internal.store.GroupStoreProvider;
+import io.waystation.internal.store.StoreDamagedException;
 import io.waystation.spi.GroupName;
 import io.waystation.spi.Term;
 import io.waystation.spi.WaystationException;
@@ -27,6 +28,7 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -72,6 +74,9 @@ final class StoreEntry implements QuarantineEntry {
 
     /** Held while the store is open or being deleted. */
     private final Object storeLock = new Object();
+
+    /** Found once, under {@link #storeLock}, because every page of JMS messages needs them. */
+    private @Nullable Map<Long, Long> purgedSends;
 
     private @Nullable CompletableFuture<StoreIndex> index;
     private volatile boolean isCancelled;
@@ -250,12 +255,28 @@ final class StoreEntry implements QuarantineEntry {
         }
         synchronized (storeLock) {
             try (GroupStore store = open()) {
-                TailMessages messages = new TailMessages(position -> recordAt(store, position));
+                TailMessages messages =
+                        new TailMessages(position -> recordAt(store, position), purgedSends(store));
                 if (messages.beforeLog(store).stream().map(messages::read).allMatch(envelopes)) {
                     TailRecords.readJms(frames -> visit(store.log(), frames), messages, envelopes);
                 }
             }
         }
+    }
+
+    private Map<Long, Long> purgedSends(GroupStore store) throws IOException {
+        if (purgedSends == null) {
+            try {
+                purgedSends = PurgedSends.ofStore(frames -> visit(store.log(), frames), store);
+            } catch (StoreDamagedException e) {
+                LOG.info(
+                        "Cannot tell which JMS messages of {} were purged: {}",
+                        id(),
+                        e.getMessage());
+                purgedSends = Map.of();
+            }
+        }
+        return purgedSends;
     }
 
     private static void visit(MessageLog log, Predicate<LogFrame> visitor) {

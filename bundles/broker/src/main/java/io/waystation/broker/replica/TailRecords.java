@@ -52,7 +52,10 @@ public final class TailRecords implements LongFunction<@Nullable BatchRecord> {
      */
     public static void readJms(QuarantinedTail tail, Predicate<JmsFields> envelopes)
             throws IOException {
-        readJms(tail::forEach, new TailMessages(new TailRecords(tail)), envelopes);
+        readJms(
+                tail::forEach,
+                new TailMessages(new TailRecords(tail), PurgedSends.ofTail(tail::forEach)),
+                envelopes);
     }
 
     /**

@@ -47,7 +47,8 @@ public interface GroupQuarantines {
     /**
      * Reads the JMS messages of a quarantine entry as encoded envelopes, in the same way as {@link
      * #read}. Committed messages come first. Uncommitted sends follow, and have a {@code
-     * TRANSACTION} field. An envelope that has a {@code BODY_LENGTH} field is incomplete.
+     * TRANSACTION} field. An envelope that has a {@code BODY_LENGTH} field is incomplete, and one
+     * that has a {@code PURGED_UNTIL} field was purged.
      */
     boolean readJms(String id, Predicate<byte[]> envelopes);
 

@@ -72,6 +72,8 @@ public enum JmsCommand {
      *
      * <p>A large body is uploaded first, in separate requests. Each has a full chunk in {@code
      * BODY} and the chunk's offset in {@code COUNT}. The envelope then has a {@code BODY_LENGTH}.
+     *
+     * <p>An envelope with {@code PURGED_UNTIL} is not delivered, but kept for an undo.
      */
     REPUBLISH,
 

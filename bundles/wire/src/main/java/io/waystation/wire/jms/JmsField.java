@@ -299,6 +299,12 @@ public final class JmsField<T> {
     /** Marks a request whose client does not wait, so that it can share a later one's commit. */
     public static final JmsField<Boolean> UNAWAITED = define(131, "UNAWAITED", FieldType.FLAG);
 
+    /**
+     * Marks a quarantined envelope whose message was purged. It is the time until which the purge
+     * can be undone, or 0 if it is final. It is never stored. Feature level 7.
+     */
+    public static final JmsField<Long> PURGED_UNTIL = define(132, "PURGED_UNTIL", FieldType.LONG);
+
     /** In an envelope, the name of the protocol that can read {@link #ORIGINAL}. */
     public static final JmsField<String> PROTOCOL = define(17, "PROTOCOL", FieldType.TEXT);
 

@@ -50,6 +50,9 @@ class SiteFailoverTest {
                 transacted.createProducer().send(queue, "rolled back" + LARGE);
                 transacted.rollback();
             }
+            Queue drafts = context.createQueue("drafts");
+            context.createProducer().send(drafts, "purged");
+            sites.command("b1", "jms", "purge", "drafts", "--yes");
             sites.cluster().kill("b1");
             sites.cluster().restart("a1", TestCluster.LIMIT);
             sites.command("a1", "dr", "failover", "--to=a", "--yes");
@@ -68,6 +71,12 @@ class SiteFailoverTest {
             sites.command("b1", "quarantine", "republish", id, "--jms");
             String repeated = sites.command("b1", "quarantine", "republish", id, "--jms");
             assertTrue(repeated.contains("stored already"), repeated);
+            assertTrue(repeated.contains("stays purged"), repeated);
+            JMSConsumer reader = context.createConsumer(drafts);
+            context.createProducer().send(drafts, "new");
+            assertEquals("new", reader.receiveBody(String.class, TestCluster.LIMIT.toMillis()));
+            sites.command("a1", "undelete", "jms-queue", "drafts");
+            assertEquals("purged", reader.receiveBody(String.class, TestCluster.LIMIT.toMillis()));
             context.createProducer().send(queue, "last");
             for (String body :
                     List.of("staged" + LARGE, "staged too" + LARGE, "lost", LARGE, "last")) {

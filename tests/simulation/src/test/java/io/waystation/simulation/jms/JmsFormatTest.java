@@ -132,6 +132,7 @@ final class JmsFormatTest {
                         Table.DELETED,
                         Table.HOLDER,
                         Table.UNDELETABLE,
+                        Table.LAST_PURGED,
                         Table.SUCCESSOR,
                         Table.STREAM_TOKEN,
                         Table.AVAILABLE,

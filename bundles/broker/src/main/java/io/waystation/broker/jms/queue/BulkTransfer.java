@@ -66,14 +66,16 @@ public final class BulkTransfer {
     /**
      * Deletes the messages, and passes each to a listener first.
      *
-     * @param kept where they stay for an undelete; null if the purge is permanent
+     * @param isUndoable whether they stay among the deleted destinations
      */
-    public void purge(Consumer<QueuedMessage> onPurge, @Nullable DeletedDestinations kept) {
+    public void purge(
+            Consumer<QueuedMessage> onPurge, DeletedDestinations deleted, boolean isUndoable) {
         run((subscription, message) -> {
             onPurge.accept(message);
-            Subscription keeper = kept == null ? null : kept.keeperOf(subscription, arrivedBefore);
+            Subscription keeper = isUndoable ? deleted.keeperOf(subscription, arrivedBefore) : null;
             take(subscription, message);
             if (keeper == null) {
+                deleted.notePurgedForGood(message);
                 store.queues().remove(subscription, message);
             } else {
                 store.queues()

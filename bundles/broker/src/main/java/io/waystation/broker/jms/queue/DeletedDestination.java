@@ -4,6 +4,8 @@ import io.waystation.broker.group.format.Deletion;
 import io.waystation.broker.jms.store.Row;
 import io.waystation.broker.jms.store.RowWriter;
 
+import java.util.OptionalLong;
+
 /**
  * A {@link Table#UNDELETABLE} row.
  *
@@ -29,6 +31,16 @@ public record DeletedDestination(
                 row.text(),
                 row.flag(),
                 row.hasMore() ? row.number() : 0);
+    }
+
+    /** Returns until when a row's purge can be undone; empty for a deletion, or during an undo. */
+    public static OptionalLong purgedUntil(Row row) {
+        long deletedAtMs = row.number();
+        String _ = row.text();
+        String _ = row.text();
+        return !row.flag() && row.hasMore()
+                ? OptionalLong.of(deletedAtMs + Deletion.WINDOW_MS)
+                : OptionalLong.empty();
     }
 
     RowWriter toRow() {

@@ -1,5 +1,6 @@
 package io.waystation.broker.jms.queue;
 
+import io.waystation.broker.group.format.Deletion;
 import io.waystation.broker.jms.store.Row;
 import io.waystation.broker.jms.store.RowWriter;
 import io.waystation.broker.jms.store.Rows;
@@ -12,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -49,6 +51,9 @@ public final class DeletedDestinations {
 
     private static final long EXPIRY_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
 
+    /** The id of the purges that the quarantine restores. It precedes all other purges' ids. */
+    private static final long REPUBLISHED_PURGE = 1;
+
     private final QueueStore store;
     private final Rows rows;
     private final Catalog catalog;
@@ -56,6 +61,7 @@ public final class DeletedDestinations {
     private final BooleanSupplier isShortOfSpace;
     private final NavigableMap<Long, DeletedDestination> byId = new TreeMap<>();
     private final Set<Long> restoring = new LinkedHashSet<>();
+    private final List<Long> purgedForGood = new ArrayList<>();
     private long nextExpiryNs;
     private boolean isSpaceNeeded;
 
@@ -109,9 +115,7 @@ public final class DeletedDestinations {
      * Returns the subscription that keeps what a purge takes from another, or null if none does.
      */
     @Nullable Subscription keeperOf(Subscription source, long purge) {
-        if (!keepsPurges()
-                || source.destination().address().isTemporary()
-                || !source.spec().key().isDurable()) {
+        if (!canKeep(source)) {
             return null;
         }
         Destination holder =
@@ -125,6 +129,77 @@ public final class DeletedDestinations {
                         && holder.subscriptions.getLast().spec().equals(source.spec())
                 ? holder.subscriptions.getLast()
                 : catalog.create(holder, source.spec());
+    }
+
+    private boolean canKeep(Subscription source) {
+        return keepsPurges()
+                && !source.destination().address().isTemporary()
+                && source.spec().key().isDurable();
+    }
+
+    /**
+     * Returns the subscriptions that keep a purged message from the quarantine. There are none if
+     * its purge is final, or if this group has that purge, and thus the message, already.
+     *
+     * @param targets the subscriptions that would receive the message
+     * @param untilMs the time until which the purge can be undone
+     */
+    public List<Subscription> keepersOfRepublished(List<Subscription> targets, long untilMs) {
+        if (untilMs <= store.clock().wallMs()
+                || purgesEndingAt(untilMs).anyMatch(each -> each.purge() != REPUBLISHED_PURGE)) {
+            return List.of();
+        }
+        return targets.stream()
+                .filter(each -> canKeep(each) && !each.spec().isBridge())
+                .map(each -> keeperOfRepublished(each, untilMs))
+                .toList();
+    }
+
+    private Subscription keeperOfRepublished(Subscription target, long untilMs) {
+        Destination of = target.destination();
+        Destination holder =
+                purgesEndingAt(untilMs)
+                        .filter(each -> !each.isRestoring())
+                        .map(DeletedDestination::holder)
+                        .filter(each -> each.address().equals(of.address()))
+                        .findFirst()
+                        .orElseGet(() -> keepRepublished(of, untilMs - Deletion.WINDOW_MS));
+        return holder.subscriptions.stream()
+                .filter(each -> each.spec().equals(target.spec()))
+                .findFirst()
+                .orElseGet(() -> catalog.create(holder, target.spec()));
+    }
+
+    private Destination keepRepublished(Destination of, long purgedAtMs) {
+        Destination holder = catalog.withdraw(of, List.of());
+        save(new DeletedDestination(holder, purgedAtMs, "", "", false, REPUBLISHED_PURGE));
+        return holder;
+    }
+
+    private Stream<DeletedDestination> purgesEndingAt(long timeMs) {
+        return byId.values().stream()
+                .filter(each -> each.isPurge() && each.expiresAtMs() == timeMs);
+    }
+
+    /** Records in the log that a purge has removed a message, which nothing else there shows. */
+    void notePurgedForGood(QueuedMessage message) {
+        if (catalog.gate().isOpenForLevel7()) {
+            if (purgedForGood.isEmpty()) {
+                rows.beforeFlush(this::savePurgedForGood);
+            }
+            purgedForGood.add(message.payload());
+        }
+    }
+
+    private void savePurgedForGood() {
+        RowWriter row = new RowWriter();
+        long previous = 0;
+        for (long payload : purgedForGood) {
+            row.difference(payload, previous);
+            previous = payload;
+        }
+        purgedForGood.clear();
+        rows.put(Table.LAST_PURGED.key(), row);
     }
 
     /** Makes the earlier purges of a destination final. */

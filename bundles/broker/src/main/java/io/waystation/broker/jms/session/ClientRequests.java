@@ -28,8 +28,6 @@ import io.waystation.wire.jms.JmsOperation;
 import io.waystation.wire.jms.JmsOutcome;
 import io.waystation.wire.jms.JmsProtocol;
 
-import org.jspecify.annotations.Nullable;
-
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
@@ -120,15 +118,13 @@ public final class ClientRequests {
     }
 
     /** Executes a step of {@link io.waystation.wire.jms.JmsCommand#PURGE}. */
-    public void purge(JmsFields request, @Nullable DeletedDestinations kept, Reply reply) {
+    public void purge(
+            JmsFields request, DeletedDestinations deleted, boolean isUndoable, Reply reply) {
         BulkTransfer step = new BulkTransfer(store, request, reply);
         Destination destination = store.catalog().get(request.get(JmsField.DESTINATION));
         boolean isPartial = !request.get(JmsField.SELECTOR, "").isBlank();
-        step.purge(
-                isPartial || !request.has(JmsField.CONTINUATION)
-                        ? keys.purge(destination, isPartial)
-                        : _ -> {},
-                kept);
+        boolean forgetsKeys = isPartial || !request.has(JmsField.CONTINUATION);
+        step.purge(forgetsKeys ? keys.purge(destination, isPartial) : _ -> {}, deleted, isUndoable);
     }
 
     public QueueSweeper.Router router() {
@@ -151,8 +147,8 @@ public final class ClientRequests {
      * Returns a {@link Republisher} for the given store. It republishes JMS messages that were
      * recovered from a truncated log tail.
      */
-    public Republisher republisher(QueueStore queues) {
-        return new Republisher(queues, publisher);
+    public Republisher republisher(QueueStore queues, DeletedDestinations deleted) {
+        return new Republisher(queues, publisher, deleted);
     }
 
     /** Executes {@link io.waystation.wire.jms.JmsCommand#LIST_CONSUMERS}. */

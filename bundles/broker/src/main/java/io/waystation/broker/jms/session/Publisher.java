@@ -2,6 +2,7 @@ package io.waystation.broker.jms.session;
 
 import io.waystation.broker.group.alarm.ExpiredArrivals;
 import io.waystation.broker.group.alarm.IgnoredProperties;
+import io.waystation.broker.jms.queue.DeletedDestinations;
 import io.waystation.broker.jms.queue.Destination;
 import io.waystation.broker.jms.queue.DestinationStorage;
 import io.waystation.broker.jms.queue.QueueStore;
@@ -249,16 +250,27 @@ final class Publisher {
      */
     void republish(JmsFields envelope, List<Long> chunks) {
         byte[] encoded = envelope.encode();
-        store.payloads().requireRoom(encoded.length);
-        Plan plan =
-                plan(
-                        validate(JmsFields.decode(encoded), encoded),
-                        encoded.length + envelope.get(JmsField.BODY_LENGTH, 0),
-                        Destination.NO_OWNER,
-                        "");
+        Plan plan = planWithoutSender(encoded);
         demandsOf(List.of(plan))
                 .forEach((target, demand) -> checkQuota(target, demand, Terms.NO_WAIT));
         fanOut.commit(List.of(write(plan, encoded, chunks)));
+    }
+
+    /** Like {@link #republish}, for a purged message, which is only kept for an undo. */
+    void republishPurged(JmsFields envelope, List<Long> chunks, DeletedDestinations deleted) {
+        long untilMs = envelope.get(JmsField.PURGED_UNTIL);
+        byte[] encoded = envelope.with(JmsField.PURGED_UNTIL, null).encode();
+        Plan live = planWithoutSender(encoded);
+        List<Subscription> keepers = deleted.keepersOfRepublished(live.targets, untilMs);
+        Plan kept = new Plan(live.envelope, live.bytes, live.destination, keepers, List.of());
+        fanOut.commit(List.of(write(kept, encoded, chunks)));
+    }
+
+    private Plan planWithoutSender(byte[] encoded) {
+        store.payloads().requireRoom(encoded.length);
+        JmsFields envelope = validate(JmsFields.decode(encoded), encoded);
+        int bytes = encoded.length + envelope.get(JmsField.BODY_LENGTH, 0);
+        return plan(envelope, bytes, Destination.NO_OWNER, "");
     }
 
     /** The name comes first, because a STOMP client takes the first of similar headers. */

@@ -1,5 +1,6 @@
 package io.waystation.broker.jms.session;
 
+import io.waystation.broker.jms.queue.DeletedDestinations;
 import io.waystation.broker.jms.queue.QueueStore;
 import io.waystation.broker.jms.store.Row;
 import io.waystation.broker.jms.store.RowWriter;
@@ -21,12 +22,14 @@ import java.util.List;
 public final class Republisher {
     private final QueueStore store;
     private final Publisher publisher;
+    private final DeletedDestinations deleted;
 
     private record Upload(long tail, long index, int bytes, List<Long> chunks) {}
 
-    Republisher(QueueStore store, Publisher publisher) {
+    Republisher(QueueStore store, Publisher publisher, DeletedDestinations deleted) {
         this.store = store;
         this.publisher = publisher;
+        this.deleted = deleted;
     }
 
     /** Executes {@link io.waystation.wire.jms.JmsCommand#REPUBLISH}. */
@@ -51,10 +54,18 @@ public final class Republisher {
     private void publish(long tail, long index, JmsFields envelope) {
         Integer bytes = envelope.find(JmsField.BODY_LENGTH);
         if (bytes == null) {
-            publisher.republish(envelope.with(JmsField.UPLOAD, null), List.of());
+            write(envelope.with(JmsField.UPLOAD, null), List.of());
         } else {
-            publisher.republish(envelope.with(JmsField.UPLOAD, 0L), chunks(tail, index, bytes));
+            write(envelope.with(JmsField.UPLOAD, 0L), chunks(tail, index, bytes));
             store.rows().delete(Table.REPUBLISHED.key());
+        }
+    }
+
+    private void write(JmsFields envelope, List<Long> chunks) {
+        if (envelope.has(JmsField.PURGED_UNTIL)) {
+            publisher.republishPurged(envelope, chunks, deleted);
+        } else {
+            publisher.republish(envelope, chunks);
         }
     }
 

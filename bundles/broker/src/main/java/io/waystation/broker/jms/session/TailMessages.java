@@ -39,6 +39,7 @@ import java.util.stream.Stream;
  */
 public final class TailMessages {
     private final SendLookup log;
+    private final Map<Long, Long> purged;
 
     /**
      * The body chunk ids of each message that was stored in the truncated log tail and is not yet
@@ -81,6 +82,16 @@ public final class TailMessages {
      *     before it
      */
     public TailMessages(LongFunction<@Nullable BatchRecord> records) {
+        this(records, Map.of());
+    }
+
+    /**
+     * Creates a reader that marks purged messages.
+     *
+     * @param purged the {@link JmsField#PURGED_UNTIL} of each, by payload id
+     */
+    public TailMessages(LongFunction<@Nullable BatchRecord> records, Map<Long, Long> purged) {
+        this.purged = purged;
         log = new SendLookup(records);
     }
 
@@ -143,6 +154,22 @@ public final class TailMessages {
                 : PayloadLayout.INSTANCE.unpack(row);
     }
 
+    /** Returns the copies of committed messages that a row of any table holds. */
+    public static List<QueuedMessage> copiesIn(Row row) {
+        byte[] key = row.key();
+        if (Table.RUN.contains(key)) {
+            return RunLayout.messagesOf(row);
+        } else if (Table.AVAILABLE.contains(key) || Table.SCHEDULED.contains(key)) {
+            return List.of(QueuedMessage.read(row));
+        } else if (Table.FAN_OUT.contains(key)) {
+            FanOut.Deferred deferred = FanOut.Deferred.read(row);
+            return deferred.isCommitted() ? List.of(deferred.send().message()) : List.of();
+        } else if (Table.DELIVERY.contains(key) || Table.DELIVERY_RANGE.contains(key)) {
+            return DeliveryRows.read(row).stream().map(held -> held.delivery().message()).toList();
+        }
+        return List.of();
+    }
+
     /**
      * Processes the next record of the truncated log tail, and returns the sent messages that this
      * record makes visible to consumers.
@@ -171,6 +198,10 @@ public final class TailMessages {
      * has a {@code BODY_LENGTH} field instead of a body.
      */
     public JmsFields read(Send send) {
+        return envelopeOf(send).with(JmsField.PURGED_UNTIL, purged.get(send.envelope));
+    }
+
+    private JmsFields envelopeOf(Send send) {
         ByteBuffer payload = payload(send.envelope);
         if (payload == null) {
             return new JmsFields()
@@ -232,25 +263,12 @@ public final class TailMessages {
                 payloadsOf(row).stream()
                         .filter(stored -> stored.id() >= Math.max(start, lastStatePosition))
                         .forEach(stored -> pending.put(stored.id(), stored.chunks()));
-            } else if (Table.RUN.contains(key)) {
-                RunLayout.messagesOf(row).forEach(this::noteVisible);
             } else if (Table.STAGED.contains(key)) {
                 RoutedMessage routed = RoutedMessage.read(row);
                 newlyStaged.put(routed.serial(), routed.message().payload());
-            } else if (Table.AVAILABLE.contains(key) || Table.SCHEDULED.contains(key)) {
-                noteVisible(QueuedMessage.read(row));
-            } else if (Table.FAN_OUT.contains(key)) {
-                FanOut.Deferred deferred = FanOut.Deferred.read(row);
-                if (deferred.isCommitted()) {
-                    noteVisible(deferred.send().message());
-                }
-            } else if (Table.DELIVERY.contains(key) || Table.DELIVERY_RANGE.contains(key)) {
-                DeliveryRows.read(row).forEach(held -> noteVisible(held.delivery().message()));
+            } else {
+                copiesIn(row).forEach(message -> visible.put(message.payload(), message));
             }
-        }
-
-        private void noteVisible(QueuedMessage message) {
-            visible.put(message.payload(), message);
         }
 
         void collect(List<Send> sends) {

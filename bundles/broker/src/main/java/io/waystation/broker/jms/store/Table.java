@@ -64,6 +64,13 @@ public enum Table {
     UNDELETABLE('T'),
 
     /**
+     * Key: no parts. Value: the payload ids of the messages that the latest step of a permanent
+     * purge has removed, as differences. Only the quarantine reads it, to tell them from delivered
+     * messages. Feature level 7.
+     */
+    LAST_PURGED('X'),
+
+    /**
      * Key: subscription id. Value: the subscription that an undelete merged it into, which takes
      * its retried dead letters.
      */

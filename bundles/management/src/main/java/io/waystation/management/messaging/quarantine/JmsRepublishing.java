@@ -58,7 +58,8 @@ final class JmsRepublishing implements Predicate<byte[]> {
             // Identify the quarantined log tail by a hash of its first message. Unlike the tail's
             // id, the hash is the same on every replica.
             fingerprint =
-                    UUID.nameUUIDFromBytes(encoded).getLeastSignificantBits() & Long.MAX_VALUE;
+                    UUID.nameUUIDFromBytes(asSent(encoded)).getLeastSignificantBits()
+                            & Long.MAX_VALUE;
             firstDue = call(new JmsFields());
         }
         if (number - from >= PAGE_MESSAGES || bytes >= PAGE_BYTES) {
@@ -84,6 +85,14 @@ final class JmsRepublishing implements Predicate<byte[]> {
         return true;
     }
 
+    /** Removes the mark of a purge, which another replica's tail may end before. */
+    private static byte[] asSent(byte[] encoded) {
+        JmsFields envelope = JmsFields.decode(encoded);
+        return envelope.has(JmsField.PURGED_UNTIL)
+                ? envelope.with(JmsField.PURGED_UNTIL, null).encode()
+                : encoded;
+    }
+
     private Republished.Result republish(JmsFields envelope) {
         if (envelope.has(JmsField.TRANSACTION)) {
             return Republished.Result.UNCOMMITTED;
@@ -94,15 +103,26 @@ final class JmsRepublishing implements Predicate<byte[]> {
         if (envelope.get(JmsField.DESTINATION).isTemporary()) {
             return Republished.Result.TEMPORARY;
         }
+        Long purgedUntilMs = envelope.find(JmsField.PURGED_UNTIL);
+        if (purgedUntilMs != null) {
+            if (!isPreview && number >= firstDue && purgedUntilMs != 0) {
+                store(envelope);
+            }
+            return Republished.Result.PURGED;
+        }
         if (number < firstDue) {
             return Republished.Result.STORED_ALREADY;
         }
         if (isPreview) {
             return Republished.Result.TO_BE_STORED;
         }
+        store(envelope);
+        return Republished.Result.STORED;
+    }
+
+    private void store(JmsFields envelope) {
         uploadLargeBody(envelope);
         firstDue = call(new JmsFields().with(JmsField.MESSAGES, List.of(envelope.encode())));
-        return Republished.Result.STORED;
     }
 
     private void uploadLargeBody(JmsFields envelope) {

@@ -25,6 +25,7 @@ public record Republished(long next, List<Count> counts) {
         OF_A_TRANSACTION("left out: of a transaction"),
         DELIVERED("left out: was delayed, or of a transaction"),
         DELETED("left out: purged, or deleted by retention"),
+        PURGED("stays purged"),
         WITHOUT_TOPIC("left out: its topic does not exist"),
         TEMPORARY("left out: temporary destination"),
         INCOMPLETE("left out: retention had deleted its beginning"),
