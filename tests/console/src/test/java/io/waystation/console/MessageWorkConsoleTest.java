@@ -164,9 +164,13 @@ final class MessageWorkConsoleTest {
         }
         node.run("group", "skip", "billing", "orders", node.brokerGroup(), "0", "0");
         browser.go("/messages?topic=%25DLQ%25billing");
+        browser.seeText("#messages", "first");
+        picture("dead-letters");
+        assertEquals(List.of(), new PageTour(browser).layoutFaults());
         browser.clickCell("#messages", "first");
         browser.seeText("#detail", text("An operator skipped it.", "运维人员跳过了该消息。"));
         picture("dead-letter");
+        assertEquals(List.of(), new PageTour(browser).layoutFaults());
     }
 
     private void purgeTopic() {

@@ -74,9 +74,11 @@ record PageTour(Browser browser) {
                 .matcher(String.valueOf(browser.script("return document.body.innerText")))
                 .results()
                 .forEach(key -> faults.add(page + "no text for " + key.group()));
-        String.valueOf(browser.script(LAYOUT_FAULTS))
-                .lines()
-                .distinct()
-                .forEach(fault -> faults.add(page + fault));
+        layoutFaults().forEach(fault -> faults.add(page + fault));
+    }
+
+    /** Returns what is clipped or scrolls sideways on the current page. */
+    List<String> layoutFaults() {
+        return String.valueOf(browser.script(LAYOUT_FAULTS)).lines().distinct().toList();
     }
 }

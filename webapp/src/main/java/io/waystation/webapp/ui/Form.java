@@ -135,6 +135,7 @@ public final class Form {
      */
     public void ask(String action, String question, String consequence, Runnable confirmed) {
         isPending = true;
+        dialog.addClassName("asking");
         view.confirm(action, question, consequence, () -> submit(confirmed));
     }
 

@@ -137,8 +137,10 @@ public final class MessagesView extends ConsoleView implements AfterNavigationOb
                                 "6rem"),
                         column("messages.offset", row -> Formats.number(row.offset()), "6rem")
                                 .setComparator(MessageSummary::offset));
-        column("messages.tag", MessageSummary::tag, "5rem");
-        column("messages.keys", row -> String.join(" ", row.keys()), "7rem");
+        List<Grid.Column<MessageSummary>> labels =
+                List.of(
+                        column("messages.tag", MessageSummary::tag, "5rem"),
+                        column("messages.keys", row -> String.join(" ", row.keys()), "7rem"));
         column(
                         "messages.body",
                         row ->
@@ -156,8 +158,11 @@ public final class MessagesView extends ConsoleView implements AfterNavigationOb
                 .appendTo(grid, rows);
         grid.addSelectionListener(event -> {
             pane.setVisible(false);
-            // The pane shows these, and the bodies need their room.
-            details.forEach(column -> column.setVisible(event.getAllSelectedItems().isEmpty()));
+            // The pane shows these, and the bodies need their room. Dead letters have more columns.
+            boolean isWide = event.getAllSelectedItems().isEmpty();
+            boolean hasState = grid.getColumnByKey("state").isVisible();
+            details.forEach(column -> column.setVisible(isWide));
+            labels.forEach(column -> column.setVisible(isWide || !hasState));
             event.getFirstSelectedItem().ifPresent(row -> attempt(() -> pane.show(load(row))));
         });
     }
