@@ -48,7 +48,15 @@ final class ActionTableTest {
             |---|---|---|---|---|
             """;
 
-    private static final Pattern DECLARES_ACTIONS = Pattern.compile("(?m)^ +@CarriesOut");
+    private static final String CHECK = "AuditRecords.check(";
+
+    /** The source of a method that runs after, or instead of, each test of its class. */
+    private static final Pattern SHARED_METHOD =
+            Pattern.compile("(?ms)^ {4}(?:@AfterEach|public static void main).*?^ {4}}");
+
+    private static final Pattern TEST_OF_ACTIONS =
+            Pattern.compile("(?ms)^ {4}@CarriesOut.*?void (\\w+)\\(.*?^ {4}}");
+
     private static final Pattern TITLE = Pattern.compile("super\\(\"(\\S+)\"\\)");
     private static final Pattern ACTION = Pattern.compile("\\b[A-Z]\\w+\\.([A-Z_]+)\\b");
     private static final Pattern DECLARATION =
@@ -91,8 +99,15 @@ final class ActionTableTest {
         List<String> unchecked = new ArrayList<>();
         for (Class<?> type : testClasses()) {
             String code = Files.readString(sources.resolve(type.getSimpleName() + ".java"));
-            if (DECLARES_ACTIONS.matcher(code).find() && !code.contains("AuditRecords.check")) {
-                unchecked.add(type.getSimpleName());
+            if (SHARED_METHOD
+                    .matcher(code)
+                    .results()
+                    .noneMatch(each -> each.group().contains(CHECK))) {
+                TEST_OF_ACTIONS
+                        .matcher(code)
+                        .results()
+                        .filter(test -> !test.group().contains(CHECK))
+                        .forEach(test -> unchecked.add(type.getSimpleName() + "." + test.group(1)));
             }
         }
         assertEquals(List.of(), unchecked);

@@ -7,6 +7,7 @@ import org.junit.jupiter.api.TestInfo;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.reflect.Method;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -35,27 +36,39 @@ final class AuditRecords {
 
     private static final Pattern RECORD =
             Pattern.compile(
-                    "(?m)^(\\S+Z) .*ActionGuard - .*? from \\S*: (\\w+) (.*?): (?:done$|[A-Z_]+:"
+                    "(?m)^(\\S+Z) .*ActionGuard - (.*?) from \\S*: (\\w+) (.*?): (?:done$|[A-Z_]+:"
                             + " .*)");
 
-    private record Entry(Instant time, String action, String target, boolean isDone) {}
+    /** The user of the command line, whose actions prove nothing about the console. */
+    private static final String LOCAL_USER = "(local)";
+
+    private record Entry(Instant time, String action, String target, boolean isDoneInConsole) {}
 
     private AuditRecords() {}
 
     /**
-     * Asserts that each audited action in the test's {@link CarriesOut} annotations has succeeded,
-     * and that no double-click has run it twice.
+     * Asserts that each audited action in the test's {@link CarriesOut} annotations has succeeded
+     * for a user of the console, and that no double-click has run it twice.
      *
      * @param homes the nodes' home directories
      */
     static void check(TestInfo test, List<Path> homes) {
+        check(Stream.of(test.getTestMethod().orElseThrow()), homes);
+    }
+
+    /** Checks the actions of a class whose only test runs in a JVM of its own. */
+    static void check(Class<?> test, List<Path> homes) {
+        check(Stream.of(test.getDeclaredMethods()), homes);
+    }
+
+    private static void check(Stream<Method> tests, List<Path> homes) {
         List<String> actions =
-                Stream.of(test.getTestMethod().orElseThrow().getAnnotationsByType(CarriesOut.class))
+                tests.flatMap(test -> Stream.of(test.getAnnotationsByType(CarriesOut.class)))
                         .flatMap(each -> Stream.of(each.value()))
                         .filter(action -> !action.matches(READ_ONLY))
                         .toList();
         for (String action : actions) {
-            Awaitility.await("an audit record of " + action)
+            Awaitility.await("an audit record of " + action + " in the console")
                     .atMost(TIMEOUT)
                     .until(() -> homes.stream().anyMatch(home -> isDone(action, home)));
         }
@@ -63,7 +76,7 @@ final class AuditRecords {
     }
 
     /** Asserts that no double-click has made a node attempt one of the actions twice. */
-    static void checkOnce(List<String> actions, Path home) {
+    private static void checkOnce(List<String> actions, Path home) {
         Map<List<String>, Entry> latest = new HashMap<>();
         List<Entry> repeats = new ArrayList<>();
         for (Entry entry : entries(home)) {
@@ -81,7 +94,8 @@ final class AuditRecords {
     }
 
     private static boolean isDone(String action, Path home) {
-        return entries(home).stream().anyMatch(each -> each.action.equals(action) && each.isDone);
+        return entries(home).stream()
+                .anyMatch(each -> each.action.equals(action) && each.isDoneInConsole);
     }
 
     private static List<Entry> entries(Path home) {
@@ -91,9 +105,10 @@ final class AuditRecords {
                     .map(line ->
                             new Entry(
                                     Instant.parse(line.group(1)),
-                                    line.group(2),
                                     line.group(3),
-                                    line.group().endsWith(": done")))
+                                    line.group(4),
+                                    line.group().endsWith(": done")
+                                            && !line.group(2).equals(LOCAL_USER)))
                     .toList();
         } catch (IOException e) {
             throw new UncheckedIOException(e);

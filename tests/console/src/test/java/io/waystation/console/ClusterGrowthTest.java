@@ -52,7 +52,7 @@ final class ClusterGrowthTest {
                 Browser browser =
                         Browser.open(hosts.consoleUrl("n1"), "en-US", "--no-proxy-server")) {
             new Scenario(hosts, browser).run();
-            AuditRecords.checkOnce(List.of("INVITE_NODE", "REPAIR_CLUSTER"), hosts.home("n1"));
+            AuditRecords.check(ClusterGrowthTest.class, List.of(hosts.home("n1")));
         }
     }
 

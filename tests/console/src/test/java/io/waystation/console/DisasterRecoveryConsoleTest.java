@@ -52,7 +52,7 @@ final class DisasterRecoveryConsoleTest {
                 Browser browser =
                         Browser.open(hosts.consoleUrl("e1"), "en-US", "--no-proxy-server")) {
             new Scenario(hosts, browser, s3).run();
-            AuditRecords.checkOnce(List.of("RESTORE_BACKUP"), hosts.home("r1"));
+            AuditRecords.check(DisasterRecoveryConsoleTest.class, List.of(hosts.home("r1")));
         }
     }
 
