@@ -113,6 +113,10 @@ public enum Rejection {
             "Only an administrator may link a JMS destination to a RocketMQ topic, because the link"
                     + " grants access to both; see the setting JMS_LINK_ROLE",
             "rocketmqTopic"),
+    ROUTE_RESTRICTED(
+            Reason.NOT_ALLOWED,
+            "Only an administrator may save a route, because it grants access to its destinations;"
+                    + " see the setting JMS_LINK_ROLE"),
     PASSWORD_LENGTH(Reason.INVALID, "A password must have {0} to {1} characters", "password"),
     PASSPHRASE_LENGTH(
             Reason.INVALID, "A recovery passphrase must have {0} to {1} characters", "passphrase"),

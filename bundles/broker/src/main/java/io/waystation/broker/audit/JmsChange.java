@@ -61,7 +61,7 @@ record JmsChange(String action, String target, String arguments, @Nullable Long 
     /** Every command that is not named here is audited, so that a new one cannot be forgotten. */
     private static boolean isQuery(JmsCommand command, JmsFields fields) {
         return switch (command) {
-            case BROWSE, PREVIEW_PURGE, MEASURE_DESTINATIONS, EFFECTIVE_SETTINGS -> true;
+            case BROWSE, PREVIEW_PURGE, MEASURE_DESTINATIONS, EFFECTIVE_SETTINGS, CHECK_ROUTE -> true;
             case REPUBLISH -> !fields.has(JmsField.MESSAGES) && !fields.has(JmsField.BODY);
             default -> command.name().startsWith("LIST_");
         };
@@ -89,7 +89,7 @@ record JmsChange(String action, String target, String arguments, @Nullable Long 
             return HexFormat.of().formatHex(fields.get(JmsField.XID));
         }
         Map<String, @Nullable Object> arguments = fields.get(JmsField.PROPERTIES, Map.of());
-        return Stream.of("pattern", "id", "tail")
+        return Stream.of("pattern", "name", "id", "tail")
                 .map(arguments::get)
                 .filter(Objects::nonNull)
                 .map(String::valueOf)

@@ -1,5 +1,6 @@
 package io.waystation.broker.jms;
 
+import io.waystation.broker.jms.policy.StoredRoute;
 import io.waystation.broker.group.format.Deletion;
 import io.waystation.broker.jms.bridge.Bridges;
 import io.waystation.broker.jms.policy.DestinationSettings;
@@ -27,7 +28,6 @@ import io.waystation.wire.jms.JmsError;
 import io.waystation.wire.jms.JmsField;
 import io.waystation.wire.jms.JmsFields;
 import io.waystation.wire.jms.JmsSetting;
-import io.waystation.wire.jms.VirtualTopics;
 
 import org.jspecify.annotations.Nullable;
 
@@ -47,6 +47,7 @@ final class AdminRequests {
     private final QueueStore store;
     private final Catalog catalog;
     private final PolicyRequests policies;
+    private final RouteRequests routes;
     private final ClientRequests clients;
     private final XaBranches branches;
     private final Bridges bridges;
@@ -64,6 +65,7 @@ final class AdminRequests {
         this.store = store;
         this.catalog = store.catalog();
         this.policies = new PolicyRequests(catalog);
+        this.routes = new RouteRequests(catalog);
         this.branches = clients.branches();
         this.bridges = bridges;
     }
@@ -116,6 +118,10 @@ final class AdminRequests {
             case PUT_POLICY -> done(() -> policies.put(request));
             case DELETE_POLICY -> done(() -> policies.delete(request));
             case EFFECTIVE_SETTINGS -> policies.effective(request);
+            case LIST_ROUTES -> page(routes.from(cursor), StoredRoute::id, RouteRequests::describe);
+            case PUT_ROUTE -> done(() -> routes.put(request));
+            case CHECK_ROUTE -> done(() -> routes.check(request));
+            case DELETE_ROUTE -> done(() -> routes.delete(request));
             case LIST_SUBSCRIPTIONS ->
                     page(
                             subscriptionsFrom(cursor, request).filter(AdminRequests::isListed),
@@ -193,14 +199,15 @@ final class AdminRequests {
      */
     private List<DestinationPattern> missingSources(
             JmsAddress address, @Nullable Destination existing) {
-        String topic = address.isQueue() ? VirtualTopics.topicOf(address.name()) : null;
+        DestinationPattern topic =
+ address.isQueue() ? catalog.routes().awaitedTopic(address.name()) : null;
         if (topic == null) {
             return List.of();
         }
         return existing == null
                         || (existing.queue().sources().isEmpty()
                                 && existing.queue().consumers() == 0)
-                ? List.of(DestinationPattern.parse(topic))
+                ? List.of(topic)
                 : List.of();
     }
 
@@ -226,6 +233,7 @@ final class AdminRequests {
             return;
         }
         Destination destination = destination(request);
+        catalog.routes().requireUnnamed(destination.address());
         destination.requireIdle();
         if (ifUnused) {
             requireUnused(destination);

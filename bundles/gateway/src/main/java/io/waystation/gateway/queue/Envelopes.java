@@ -102,11 +102,11 @@ final class Envelopes {
     }
 
     /** Decodes an envelope that has its whole body, with the expiration that applies now. */
-    static QueueMessage decode(JmsFields envelope, long expirationMs, @Nullable JmsAddress queue) {
+    static QueueMessage decode(JmsFields envelope, long expirationMs, @Nullable JmsAddress location) {
         JmsAddress replyTo = envelope.find(JmsField.REPLY_TO);
         byte[] original = envelope.find(JmsField.ORIGINAL);
         return QueueMessage.to(address(envelope.get(JmsField.DESTINATION)), body(envelope))
-                .queue(queue == null ? null : address(queue))
+                .queue(location == null ? null : address(location))
                 .id(envelope.find(JmsField.MESSAGE_ID))
                 .timestampMs(envelope.get(JmsField.TIMESTAMP, 0L))
                 .priority(envelope.get(JmsField.PRIORITY, JmsProtocol.DEFAULT_PRIORITY))

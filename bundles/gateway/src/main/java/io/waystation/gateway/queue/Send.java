@@ -1,5 +1,6 @@
 package io.waystation.gateway.queue;
 
+import io.waystation.wire.jms.FullDestination;
 import io.waystation.gateway.queue.Departure.Presence;
 import io.waystation.spi.protocol.queue.QueueAddress;
 import io.waystation.spi.protocol.queue.QueueBody;
@@ -28,7 +29,10 @@ final class Send extends Step {
     private static final int SEPARATE_BYTES_MIN = 16 << 10;
 
     final List<byte[]> envelopes = new ArrayList<>(1);
+
+    /** The names of its destinations, and of the full ones to which their routes have led. */
     final List<String> targets = new ArrayList<>(1);
+
     final Uploads uploads;
     final CompletableFuture<Void> stored = new CompletableFuture<>();
     final @Nullable String token;
@@ -160,6 +164,10 @@ final class Send extends Step {
     boolean waitsAfter(Throwable refusal) {
         if (Refusals.is(JmsError.RECONNECT, refusal)) {
             return mustWait != null;
+        }
+        String full = FullDestination.nameIn(refusal);
+        if (full != null && !targets.contains(full)) {
+            targets.add(full);
         }
         boolean isBlocked =
                 Refusals.is(JmsError.BLOCKED, refusal)

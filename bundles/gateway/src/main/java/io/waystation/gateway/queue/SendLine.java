@@ -7,7 +7,6 @@ import io.waystation.spi.protocol.queue.QueueSender;
 import io.waystation.wire.WireException;
 import io.waystation.wire.jms.DestinationPattern;
 import io.waystation.wire.jms.JmsFields;
-import io.waystation.wire.jms.VirtualTopics;
 
 import org.jspecify.annotations.Nullable;
 
@@ -145,8 +144,6 @@ final class SendLine implements QueueSender {
     }
 
     private static boolean reads(String source, String target) {
-        return source.equals(target)
-                || DestinationPattern.hasWildcard(source)
-                || Objects.equals(VirtualTopics.topicOf(source), target);
+        return source.equals(target) || DestinationPattern.hasWildcard(source);
     }
 }

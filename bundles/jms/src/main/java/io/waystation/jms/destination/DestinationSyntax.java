@@ -1,8 +1,8 @@
 package io.waystation.jms.destination;
 
+import io.waystation.wire.jms.MessageRoute;
 import io.waystation.wire.jms.DestinationPattern;
 import io.waystation.wire.jms.JmsAddress;
-import io.waystation.wire.jms.VirtualTopics;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -84,9 +84,7 @@ public final class DestinationSyntax {
 
     private static boolean looksLikeVendorSyntax(JmsAddress address) {
         String name = address.name();
-        if (name.startsWith("Consumer.")
-                && address.isQueue()
-                && VirtualTopics.topicOf(name) != null) {
+        if (address.isQueue() && MessageRoute.BUILT_IN.topicOf(name) != null) {
             return true;
         }
         return hasSpecialCharacter(name)

@@ -1,10 +1,10 @@
 package io.waystation.jms.destination;
 
+import io.waystation.wire.jms.MessageRoute;
 import io.waystation.jms.error.JmsExceptions;
 import io.waystation.wire.WireException;
 import io.waystation.wire.jms.DestinationPattern;
 import io.waystation.wire.jms.JmsAddress;
-import io.waystation.wire.jms.VirtualTopics;
 
 import org.jspecify.annotations.Nullable;
 
@@ -112,9 +112,8 @@ public final class ParsedDestination {
     }
 
     private static boolean isPattern(JmsAddress address) {
-        return address.isQueue()
-                ? VirtualTopics.isQueuePattern(address.name())
-                : DestinationPattern.hasWildcard(address.name());
+        return DestinationPattern.hasWildcard(address.name())
+                && (!address.isQueue() || MessageRoute.BUILT_IN.topicOf(address.name()) == null);
     }
 
     public DestinationOptions options() {

@@ -137,7 +137,23 @@ public enum JmsCommand {
     UNDELETE,
 
     /** Counts what {@link #PURGE} would delete, with the same fields, and changes nothing. */
-    PREVIEW_PURGE;
+    PREVIEW_PURGE,
+
+    /**
+     * Lists the saved {@linkplain MessageRoute#attributes message routes} in the response field {@code ITEMS}.
+     */
+    LIST_ROUTES,
+
+    /**
+     * Creates or replaces the route that the {@linkplain MessageRoute#attributes arguments} describe, and creates the destinations that it names. Feature level 7.
+     */
+    PUT_ROUTE,
+
+    /** Checks the feature level and the selector for {@link #PUT_ROUTE}, and changes nothing. */
+    CHECK_ROUTE,
+
+    /** Deletes the route that the argument {@code name} names. */
+    DELETE_ROUTE;
 
     /**
      * The flag with which {@link #DELETE_DESTINATION} ignores a destination that does not exist,

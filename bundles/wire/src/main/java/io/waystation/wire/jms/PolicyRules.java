@@ -42,13 +42,13 @@ public final class PolicyRules {
     }
 
     /** Shortens an operator's text to a line that an error message can quote. */
-    private static String printable(String text) {
+    static String printable(String text) {
         String line = text.replaceAll("\\p{Cc}", "?");
         return line.length() > 255 ? line.substring(0, 255) + "..." : line;
     }
 
     /** Also refuses a pattern such as {@code ORDERS*}, which would silently match nothing. */
-    private static void checkPattern(String pattern) {
+    static void checkPattern(String pattern) {
         for (String segment : DestinationPattern.parse(pattern).segments()) {
             if (segment.length() > 1 && (segment.contains("*") || segment.contains(">"))) {
                 throw invalid(

@@ -140,6 +140,7 @@ final class JmsFormatTest {
                         Table.FAN_OUT,
                         Table.PAYLOAD,
                         Table.RELOCATED,
+                        Table.ROUTE,
                         Table.UNCOMMITTED_KEY,
                         Table.SENT_KEY,
                         Table.SENT_KEY_EXPIRY),

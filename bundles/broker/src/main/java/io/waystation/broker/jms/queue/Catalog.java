@@ -1,5 +1,6 @@
 package io.waystation.broker.jms.queue;
 
+import io.waystation.broker.jms.policy.MessageRoutes;
 import io.waystation.broker.jms.policy.OwnSettings;
 import io.waystation.broker.jms.policy.Policies;
 import io.waystation.broker.jms.queue.Destination.Origin;
@@ -41,6 +42,7 @@ public final class Catalog {
     private final Rows rows;
     private final FeatureGate gate;
     private final Policies policies;
+    private final MessageRoutes routes;
     private final TopicSources sources;
     private final BooleanSupplier createsOnFirstUse;
     private final NavigableMap<Long, Destination> destinations = new TreeMap<>();
@@ -71,7 +73,8 @@ public final class Catalog {
         this.rows = rows;
         this.gate = gate;
         policies = new Policies(rows);
-        sources = new TopicSources(rows);
+        routes = new MessageRoutes(rows);
+        sources = new TopicSources(rows, routes);
         this.createsOnFirstUse = createsOnFirstUse;
         rows.forEach(Table.DESTINATION.key(), row -> register(Destination.read(row, policies)));
         rows.forEach(Table.HOLDER.key(), row -> registerHolder(Destination.read(row, policies)));
@@ -116,6 +119,10 @@ public final class Catalog {
         return policies;
     }
 
+    public MessageRoutes routes() {
+        return routes;
+    }
+
     public @Nullable Destination find(JmsAddress address) {
         return byAddress.get(address);
     }
@@ -149,7 +156,7 @@ public final class Catalog {
     }
 
     /** Keeps a destination from being deleted when it is idle. */
-    void declare(Destination destination) {
+    public void declare(Destination destination) {
         if (destination.origin != Origin.DECLARED && !destination.address().isTemporary()) {
             setOrigin(destination, Origin.DECLARED);
         }
@@ -232,6 +239,7 @@ public final class Catalog {
             Limit.DESTINATIONS.check(destinations.size() + 1L);
             Limit.SUBSCRIPTIONS.check(liveSubscriptions + 1L);
             Limit.TEMPORARY_DESTINATIONS.check(byOwner.getOrDefault(owner, Set.of()).size() + 1L);
+            sources.requireRoomFor(address);
         }
         Destination destination =
                 new Destination(rows.nextId(), address, owner, OwnSettings.NONE, policies);
@@ -300,7 +308,6 @@ public final class Catalog {
         registerHolder(holder);
         for (Subscription subscription : withdrawn) {
             from.gauge.retire(subscription);
-            sources.suspend(subscription);
             move(subscription, holder);
         }
         return holder;
@@ -324,10 +331,7 @@ public final class Catalog {
         sources.requireRoom(returning.stream().flatMap(each -> each.sources.stream()).toList());
         Destination destination =
                 existing == null ? createEmpty(holder.address(), Destination.NO_OWNER) : existing;
-        for (Subscription subscription : returning) {
-            move(subscription, destination);
-            sources.resume(subscription);
-        }
+        returning.forEach(subscription -> move(subscription, destination));
         declare(destination);
         destination.subscriptions.sort(Comparator.comparingLong(Subscription::id));
         return destination;
@@ -356,6 +360,7 @@ public final class Catalog {
         Limit.SUBSCRIPTIONS.report(liveSubscriptions, alarms);
         Limit.SELECTOR_CHARS.report(selectorChars, alarms);
         Limit.POLICIES.report(policies.all().size(), alarms);
+        Limit.ROUTES.report(routes.saved().size(), alarms);
         sources.reportLimits(alarms);
     }
 
@@ -438,6 +443,7 @@ public final class Catalog {
 
     private void leaveDestination(Subscription subscription) {
         setOfflineSince(subscription, 0);
+        sources.suspend(subscription);
         subscription.destination().subscriptions.remove(subscription);
         if (!subscription.isDeleted()) {
             liveSubscriptions--;
@@ -478,6 +484,7 @@ public final class Catalog {
             return;
         }
         liveSubscriptions++;
+        sources.resume(subscription);
         selectorChars += spec.selector().text().length();
         if (!spec.key().name().isEmpty()) {
             byKey.put(spec.key(), subscription);

@@ -1,5 +1,7 @@
 package io.waystation.broker.jms.queue;
 
+import io.waystation.broker.jms.policy.StoredRoute;
+import io.waystation.broker.jms.policy.MessageRoutes;
 import io.waystation.broker.jms.policy.DestinationSettings;
 import io.waystation.broker.jms.policy.OwnSettings;
 import io.waystation.broker.jms.policy.Policies;
@@ -40,7 +42,7 @@ public final class Destination {
 
     long idleSinceNs;
 
-    /** The uncommitted messages for this topic that none of its own subscriptions will store. */
+    /** The uncommitted messages for this destination that none of its own subscriptions will store. */
     int passingThrough;
 
     private final Policies policies;
@@ -50,6 +52,11 @@ public final class Destination {
     private @Nullable DestinationSettings settings;
 
     private long policiesVersion;
+
+    /** The routes from this destination as of {@link #routesVersion}. */
+    private List<StoredRoute> routes = List.of();
+
+    private long routesVersion;
     private UserQuota quota = new UserQuota("");
 
     /** Why a destination exists, which decides whether {@link IdleDestinations} may delete it. */
@@ -119,6 +126,15 @@ public final class Destination {
         return settings;
     }
 
+    /** Returns the routes of the messages that are sent here. It is cheap unless they have changed. */
+    public List<StoredRoute> routesIn(MessageRoutes all) {
+        if (routesVersion != all.version()) {
+            routes = all.from(address);
+            routesVersion = all.version();
+        }
+        return routes;
+    }
+
     public OwnSettings ownSettings() {
         return own;
     }
@@ -132,7 +148,7 @@ public final class Destination {
         return Collections.unmodifiableList(subscriptions);
     }
 
-    /** Notes a message sent to this topic that none of its own subscriptions stores. */
+    /** Notes a message sent to this destination that none of its own subscriptions stores. */
     public void beginPassingThrough() {
         passingThrough++;
     }

@@ -107,7 +107,10 @@ public final class IdleDestinations {
     }
 
     private static boolean isUnused(Subscription queue) {
-        return queue.consumers == 0 && queue.usedBytes() == 0 && queue.sources.isEmpty();
+        return queue.consumers == 0
+                && queue.usedBytes() == 0
+                && queue.fedBy.isEmpty()
+                && queue.destination().passingThrough == 0;
     }
 
     private boolean mayDelete(Destination destination) {

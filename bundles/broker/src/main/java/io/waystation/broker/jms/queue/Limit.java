@@ -1,5 +1,6 @@
 package io.waystation.broker.jms.queue;
 
+import io.waystation.wire.jms.RouteRules;
 import io.waystation.internal.alarm.SharedLimit;
 import io.waystation.spi.alarm.ReplicaAlarms;
 import io.waystation.wire.jms.JmsError;
@@ -23,6 +24,8 @@ public enum Limit {
     UPLOADS(256, "unfinished large messages per connection"),
     BRANCHES(JmsProtocol.LIST_SIZE_MAX, "unfinished XA branches"),
     TRANSACTION_SIZE(JmsProtocol.TRANSACTION_SIZE_MAX, "messages per transaction or request"),
+    MESSAGE_COPIES(20_000, "copies of one message for queues and subscriptions"),
+    ROUTES(RouteRules.ROUTES_MAX, "JMS routes"),
     DELIVERIES(250_000, "unacknowledged JMS messages"),
     PAUSED(250_000, "JMS messages in a redelivery pause"),
     POLICIES(PolicyRules.POLICIES_MAX, "JMS policies"),

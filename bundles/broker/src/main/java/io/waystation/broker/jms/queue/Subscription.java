@@ -1,5 +1,7 @@
 package io.waystation.broker.jms.queue;
 
+import io.waystation.broker.jms.policy.StoredRoute;
+import org.jspecify.annotations.Nullable;
 import io.waystation.broker.jms.policy.DestinationSettings;
 import io.waystation.broker.jms.selector.Selector;
 import io.waystation.broker.jms.store.PackedTable;
@@ -55,6 +57,11 @@ public final class Subscription {
     long nextExpiryMs = Long.MAX_VALUE;
 
     List<DestinationPattern> sources = List.of();
+
+    /** The topics that feed it now: its {@link #sources}, or those of a saved {@link #route}. */
+    List<DestinationPattern> fedBy = List.of();
+
+    @Nullable StoredRoute route;
     int consumers;
 
     // The room that the latest grant of credit has counted on.
@@ -103,11 +110,16 @@ public final class Subscription {
     }
 
     /**
-     * Returns the patterns of the other topics that feed this subscription; see {@link
+     * Returns the stored patterns of the other topics to which this has subscribed; see {@link
      * TopicSources}.
      */
     public List<DestinationPattern> sources() {
         return sources;
+    }
+
+    /** Returns the virtual route that feeds this queue, if any. */
+    public @Nullable StoredRoute route() {
+        return route;
     }
 
     public Counters counters() {
@@ -259,7 +271,7 @@ public final class Subscription {
     boolean isSubscriber() {
         return !spec.isBridge()
                 && !spec.isSchedule()
-                && (!destination.address().isQueue() || !sources.isEmpty());
+                && (!destination.address().isQueue() || !fedBy.isEmpty());
     }
 
     boolean isNearlyFull() {

@@ -1,5 +1,10 @@
 package io.waystation.broker.jms.queue;
 
+import io.waystation.broker.jms.policy.MessageRoutes;
+import io.waystation.broker.jms.policy.StoredRoute;
+import org.jspecify.annotations.Nullable;
+import io.waystation.wire.jms.JmsAddress;
+import java.util.Objects;
 import io.waystation.broker.jms.store.Row;
 import io.waystation.broker.jms.store.RowWriter;
 import io.waystation.broker.jms.store.Rows;
@@ -13,14 +18,16 @@ import java.util.List;
 
 /**
  * The subscriptions that receive the messages of topics other than their own destination: wildcard
- * and composite subscriptions, and the consumer queues of virtual topics.
+ * and composite subscriptions, and the consumer queues of virtual routes.
  */
 public final class TopicSources {
     private final Rows rows;
+    private final MessageRoutes routes;
     private final PatternIndex<Subscription> index = new PatternIndex<>();
 
-    TopicSources(Rows rows) {
+    TopicSources(Rows rows, MessageRoutes routes) {
         this.rows = rows;
+        this.routes = routes;
     }
 
     void load(Subscription subscription, Row row) {
@@ -30,6 +37,11 @@ public final class TopicSources {
     /** Throws if the patterns would exceed a limit. Call it before {@link #attach}. */
     public void requireRoom(List<DestinationPattern> patterns) {
         index.requireRoom(patterns);
+    }
+
+    /** Throws if a new destination would be a consumer queue, and exceed a limit as such. */
+    void requireRoomFor(JmsAddress address) {
+        requireRoom(grantedTopics(routeOf(address), address));
     }
 
     /** Gives a subscription without sources the messages of all topics that match a pattern. */
@@ -47,25 +59,46 @@ public final class TopicSources {
     void detach(Subscription subscription) {
         if (!subscription.sources.isEmpty()) {
             rows.delete(Table.SOURCES.key(subscription.id()));
-            suspend(subscription);
         }
     }
 
-    /** Stops feeding a subscription that is about to be deleted. */
+    /** Stops feeding a subscription. */
     void suspend(Subscription subscription) {
-        if (!subscription.isDeleted()) {
-            index.remove(subscription.sources, subscription);
-        }
+        index.remove(subscription.fedBy, subscription);
+        subscription.fedBy = List.of();
+        subscription.route = null;
     }
 
-    /** Feeds a subscription from its sources, unless it is deleted. */
-    void resume(Subscription subscription) {
-        if (!subscription.isDeleted()) {
-            index.add(subscription.sources, subscription);
+    /** Feeds a subscription as its sources and the routes now say, unless it is deleted. */
+    public void resume(Subscription subscription) {
+        suspend(subscription);
+        if (subscription.isDeleted()) {
+            return;
         }
+        JmsAddress address = subscription.destination().address();
+        StoredRoute route = subscription.spec().isBridge() ? null : routeOf(address);
+        List<DestinationPattern> granted = grantedTopics(route, address);
+        subscription.fedBy = granted.isEmpty() ? subscription.sources : granted;
+        subscription.route = subscription.fedBy.isEmpty() ? null : route;
+        index.add(subscription.fedBy, subscription);
     }
 
-    /** Returns the subscriptions to which a message for a destination is offered. */
+    private @Nullable StoredRoute routeOf(JmsAddress address) {
+        return address.kind() == JmsAddress.Kind.QUEUE ? routes.feeding(address.name()) : null;
+    }
+
+    /** A saved route feeds a queue because of its name alone. */
+    private static List<DestinationPattern> grantedTopics(
+            @Nullable StoredRoute route, JmsAddress queue) {
+        return route != null && route.isSaved()
+                ? List.of(Objects.requireNonNull(route.route().topicOf(queue.name())))
+                : List.of();
+    }
+
+    /**
+     * Returns the subscriptions to which a message for a destination is offered. A topic's consumer
+     * queues get it only if their {@linkplain Subscription#route route} applies to it.
+     */
     public List<Subscription> recipients(Destination destination) {
         if (destination.address().isQueue()) {
             return destination.subscriptions();

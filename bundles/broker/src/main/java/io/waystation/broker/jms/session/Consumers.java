@@ -17,7 +17,6 @@ import io.waystation.wire.jms.JmsAddress;
 import io.waystation.wire.jms.JmsError;
 import io.waystation.wire.jms.JmsField;
 import io.waystation.wire.jms.JmsFields;
-import io.waystation.wire.jms.VirtualTopics;
 
 import java.util.List;
 import java.util.function.LongFunction;
@@ -77,9 +76,9 @@ final class Consumers {
         exclusive.forget(connection);
     }
 
-    /** Applies changed access rules, and gives wildcard consumers the queues that are new. */
+    /** Applies changed access rules and routes, and gives wildcard consumers the queues that are new. */
     void refresh(AccessRules rules) {
-        open.follow(rules);
+        open.follow(rules, catalog.routes().version());
         sets.addNewQueues();
     }
 
@@ -102,7 +101,7 @@ final class Consumers {
         boolean isVendorSyntax = request.is(JmsField.VENDOR_SYNTAX) && !address.isTemporary();
         List<String> names = isVendorSyntax ? List.of(address.name().split(",", -1)) : List.of();
         Predicate<String> isPattern =
-                address.isQueue() ? VirtualTopics::isQueuePattern : DestinationPattern::hasWildcard;
+                address.isQueue() ? catalog.routes()::isQueuePattern : DestinationPattern::hasWildcard;
         boolean isMultiple = names.size() > 1 || names.stream().anyMatch(isPattern);
         if (address.isQueue() && isMultiple) {
             sets.open(connection, caller, request, names);

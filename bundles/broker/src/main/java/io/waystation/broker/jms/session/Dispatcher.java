@@ -329,7 +329,12 @@ public final class Dispatcher {
                         .with(JmsField.MESSAGE, envelope);
         if (consumer.connection.holder != 0) {
             JmsAddress source = consumer.subscription().destination().address();
-            item.with(JmsField.DESTINATION, source.isQueue() ? source : null);
+            // A wildcard subscription does not know through which topic a routed message came.
+            boolean isLocation =
+                    source.isQueue()
+                            || (consumer.subscription().sources().isEmpty()
+                                    && !source.equals(JmsFields.peek(stored, JmsField.DESTINATION)));
+            item.with(JmsField.DESTINATION, isLocation ? source : null);
             temporaries.reveal(JmsFields.peek(stored, JmsField.REPLY_TO), consumer.connection.user);
         }
         if (envelope.length - OVERSHOOT_BYTES_MAX > consumer.creditBytes()

@@ -27,6 +27,7 @@ final class OpenConsumers {
     private final ExclusiveConsumers exclusive;
     private final Set<QueueConsumer> all = new LinkedHashSet<>();
     private AccessRules rules = AccessRules.NONE;
+    private long routesVersion;
 
     OpenConsumers(QueueStore store, Dispatcher dispatcher, ExclusiveConsumers exclusive) {
         this.store = store;
@@ -111,9 +112,10 @@ final class OpenConsumers {
 
     /** Reviews all consumers if the access rules have changed. */
     @SuppressWarnings("ReferenceEquality") // Runs for each batch; new rules are a new object.
-    void follow(AccessRules current) {
-        if (current != rules) {
+    void follow(AccessRules current, long currentRoutes) {
+        if (current != rules || currentRoutes != routesVersion) {
             rules = current;
+            routesVersion = currentRoutes;
             reviewAll();
         }
     }

@@ -1,5 +1,7 @@
 package io.waystation.broker.jms.session;
 
+import io.waystation.wire.jms.FullDestination;
+import io.waystation.broker.jms.queue.Limit;
 import io.waystation.broker.group.alarm.ExpiredArrivals;
 import io.waystation.broker.group.alarm.IgnoredProperties;
 import io.waystation.broker.jms.queue.Destination;
@@ -35,6 +37,7 @@ import java.util.function.LongConsumer;
  */
 final class Publisher {
     private static final String USER_ID = "JMSXUserID";
+    private static final int COPIES_MAX = Limit.MESSAGE_COPIES.max();
 
     private final QueueStore store;
     private final DestinationStorage storage;
@@ -56,9 +59,9 @@ final class Publisher {
             Destination destination,
             List<Subscription> targets,
             List<Subscription> expected) {
-        /** Returns whether the message is for a topic whose own subscriptions do not count it. */
+        /** Returns whether the message is for a destination whose subscriptions do not count it. */
         boolean passesThrough() {
-            if (destination.address().kind() != JmsAddress.Kind.TOPIC) {
+            if (destination.address().isTemporary()) {
                 return false;
             }
             for (Subscription target : targets) {
@@ -227,7 +230,7 @@ final class Publisher {
                         encoded.length + chunkedBytes,
                         Destination.NO_OWNER,
                         SubscriptionSpec.BRIDGE_CLIENT_ID);
-        if (!plan.targets.stream()
+        if (plan.targets.size() > COPIES_MAX || !plan.targets.stream()
                 .allMatch(target ->
                         !target.awaitsCopies()
                                 && target.accepts(1, plan.bytes)
@@ -310,7 +313,7 @@ final class Publisher {
         JmsAddress queue = ReplyAliases.queueOf(address);
         Destination destination =
                 queue == null ? store.catalog().use(address) : store.catalog().get(queue);
-        List<Subscription> targets = targetsOf(destination, envelope, connection, clientId);
+        List<Subscription> targets = Recipients.of(store.catalog(), destination, envelope, connection, clientId);
         boolean waits =
                 envelope.is(JmsField.ROUTE_WHEN_DUE)
                         && !destination.address().isQueue()
@@ -330,31 +333,26 @@ final class Publisher {
     /** Routes a message from a topic's schedule. Its send is confirmed, so no limit refuses it. */
     int routeDue(Destination topic, QueuedMessage message, JmsFields envelope) {
         List<Subscription> targets =
-                targetsOf(
+                Recipients.of(
+                        store.catalog(),
                         topic,
                         envelope,
                         envelope.get(JmsField.SENDER, Destination.NO_OWNER),
                         envelope.get(JmsField.CLIENT_ID, ""));
         store.payloads().retain(message.payload(), targets.size());
-        Plan plan = new Plan(envelope, message.bytes(), topic, targets, List.of());
-        fanOut.commit(List.of(reserve(plan, message, 0)));
-        return targets.size();
-    }
-
-    private List<Subscription> targetsOf(
-            Destination destination, JmsFields envelope, long connection, String clientId) {
-        List<Subscription> targets = new ArrayList<>(1);
-        for (Subscription subscription : store.catalog().sources().recipients(destination)) {
-            if (subscription.spec().accepts(envelope, connection, clientId)) {
-                targets.add(subscription);
-            }
+        List<RoutedMessage> parts = new ArrayList<>(1);
+        for (int from = 0; from == 0 || from < targets.size(); from += COPIES_MAX) {
+            var part = targets.subList(from, Math.min(targets.size(), from + COPIES_MAX));
+            parts.add(reserve(new Plan(envelope, message.bytes(), topic, part, List.of()), message, 0));
         }
-        return targets;
+        fanOut.commit(parts);
+        return targets.size();
     }
 
     private static Map<Subscription, Demand> demandsOf(List<Plan> plans) {
         Map<Subscription, Demand> demands = new LinkedHashMap<>();
         for (Plan plan : plans) {
+            Limit.MESSAGE_COPIES.check(Math.max(plan.targets.size(), plan.expected.size()));
             for (Subscription target : plan.targets) {
                 demands.merge(target, new Demand(1, plan.bytes), Demand::plus);
             }
@@ -407,8 +405,7 @@ final class Publisher {
                         : target.destination().settings().blockTimeoutMs();
         JmsError error = couldFit && terms.blockedMs < timeoutMs ? JmsError.BLOCKED : JmsError.FULL;
         throw error.exception(
-                "The %s is full (%d messages, %d bytes); consume messages or raise its quota"
-                        .formatted(
+                FullDestination.describe(
                                 target.destination().address(),
                                 target.counters().depth(),
                                 target.counters().bytes()));

@@ -19,7 +19,6 @@ import io.waystation.wire.jms.DestinationPattern;
 import io.waystation.wire.jms.JmsAddress;
 import io.waystation.wire.jms.JmsField;
 import io.waystation.wire.jms.JmsFields;
-import io.waystation.wire.jms.VirtualTopics;
 
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -58,19 +57,19 @@ final class QueueSets {
     }
 
     /**
-     * Returns a queue, after subscribing it to the virtual topic that its name refers to, if any.
+     * Returns a queue, after subscribing it to the virtual topic that it awaits, if any.
      */
     Subscription subscribedQueue(Caller caller, String name) {
         JmsAddress address = JmsAddress.queue(name);
         caller.require(Permission.SUB, address);
-        String topic = VirtualTopics.topicOf(name);
+        DestinationPattern topic = catalog.routes().awaitedTopic(name);
         Destination existing = catalog.find(address);
         if (topic == null || (existing != null && !existing.queue().sources().isEmpty())) {
             Subscription queue = catalog.use(address).queue();
             ReadRights.require(caller, queue);
             return queue;
         }
-        List<DestinationPattern> sources = ReadRights.permitted(caller, "topic", List.of(topic));
+        List<DestinationPattern> sources = ReadRights.permitted(caller, "topic", List.of(topic.text()));
         catalog.sources().requireRoom(sources);
         Subscription queue = catalog.use(address).queue();
         catalog.sources().attach(queue, sources);
@@ -87,7 +86,7 @@ final class QueueSets {
                 ReadRights.permitted(
                         caller,
                         "queue",
-                        names.stream().filter(VirtualTopics::isQueuePattern).toList());
+                        names.stream().filter(catalog.routes()::isQueuePattern).toList());
         index.requireRoom(patterns);
         QueueSet set =
                 new QueueSet(
@@ -99,7 +98,7 @@ final class QueueSets {
         Set<Subscription> queues = matchingQueues(patterns);
         queues.forEach(queue -> ReadRights.require(caller, queue));
         List<String> literals =
-                names.stream().filter(name -> !VirtualTopics.isQueuePattern(name)).toList();
+                names.stream().filter(name -> !catalog.routes().isQueuePattern(name)).toList();
         // Check all names first, so that a refused consumer leaves no queue subscribed to a topic.
         literals.forEach(name -> requireRights(caller, name));
         literals.forEach(name -> queues.add(subscribedQueue(caller, name)));
@@ -120,11 +119,11 @@ final class QueueSets {
         }
     }
 
-    private static void requireRights(Caller caller, String queue) {
+    private void requireRights(Caller caller, String queue) {
         caller.require(Permission.SUB, JmsAddress.queue(queue));
-        String topic = VirtualTopics.topicOf(queue);
+        DestinationPattern topic = catalog.routes().awaitedTopic(queue);
         if (topic != null) {
-            ReadRights.permitted(caller, "topic", List.of(topic));
+            ReadRights.permitted(caller, "topic", List.of(topic.text()));
         }
     }
 

@@ -94,7 +94,7 @@ final class SendCredits {
         long messages = sessions * JmsProtocol.UNCONFIRMED_SENDS_MAX;
         // A session waits only after the send that has filled its window.
         long bytes = sessions * (JmsProtocol.UNCONFIRMED_BYTES_MAX + JmsProtocol.REQUEST_BYTES_MAX);
-        var targets = store.catalog().sources().recipients(destination);
+        var targets = Recipients.possible(store.catalog(), destination);
         for (Subscription target : targets) {
             // How near a linked topic is to its quota is not known here.
             if (!target.accepts(messages, bytes)

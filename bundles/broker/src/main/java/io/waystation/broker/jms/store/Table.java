@@ -216,6 +216,12 @@ public enum Table {
     POLICY('P'),
 
     /**
+     * A message route, from feature level 7. Key: its id. Value, all as text: name, source, the
+     * targets with commas between them, mode, selector.
+     */
+    ROUTE('W'),
+
+    /**
      * The deduplication key of an uncommitted send. Key: its serial number. Value: destination id,
      * the key's hash in two parts, the window. Since release 1.2.0, a hash of the body follows,
      * which 1.1.0 ignores.

@@ -27,7 +27,7 @@ import java.util.TreeSet;
 @Command(
         name = "jms",
         description =
-                "Manages JMS queues, topics, policies, subscriptions and in-doubt transactions.",
+                "Manages JMS queues, topics, policies, routes, subscriptions and in-doubt transactions.",
         subcommands = {
             JmsCommands.List.class,
             JmsDestinationCommands.Show.class,
@@ -47,6 +47,9 @@ import java.util.TreeSet;
             JmsPolicyCommands.Put.class,
             JmsPolicyCommands.Delete.class,
             JmsPolicyCommands.Match.class,
+            JmsRouteCommands.Routes.class,
+            JmsRouteCommands.Put.class,
+            JmsRouteCommands.Delete.class,
             JmsCommands.Subscriptions.class,
             JmsCommands.Unsubscribe.class,
             JmsCommands.Transactions.class,

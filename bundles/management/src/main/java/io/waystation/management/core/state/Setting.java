@@ -69,8 +69,8 @@ public enum Setting {
             Kind.TEXT,
             new ValueType.Choice(List.of("administrator", "operator")),
             "administrator",
-            "Role that may link a JMS destination to a RocketMQ topic, which gives the users of"
-                    + " each access to the other."),
+            "Role that may link a JMS destination to a RocketMQ topic, or save a route between"
+                    + " destinations. Both give the users of one side access to the other."),
     LOCAL_PASSWORD_RESET(
             Kind.TEXT,
             new ValueType.Choice(List.of("on", "off")),

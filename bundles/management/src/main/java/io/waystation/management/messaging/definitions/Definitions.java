@@ -1,5 +1,6 @@
 package io.waystation.management.messaging.definitions;
 
+import io.waystation.management.messaging.jms.JmsMessageRoutes;
 import io.waystation.management.Action;
 import io.waystation.management.ActionContext;
 import io.waystation.management.Body;
@@ -60,6 +61,7 @@ public final class Definitions {
             ConsumerGroups groups,
             JmsManagement jms,
             JmsPolicies jmsPolicies,
+            JmsMessageRoutes jmsRoutes,
             Quotas quotas,
             ClientUsers clientUsers) {}
 
@@ -225,6 +227,7 @@ public final class Definitions {
         sections.put(
                 "jmsTopics",
                 () -> new DestinationSection(DestinationKind.TOPIC, jms, isJmsInUse(), links));
+        sections.put("jmsRoutes", () -> new RouteSection(owners.jmsRoutes(), jms, isJmsInUse()));
         sections.put("quotas", () -> new QuotaSection(owners.quotas()));
         sections.put("permissions", () -> new PermissionSection(owners.clientUsers()));
         return sections;

@@ -134,6 +134,13 @@ final class Fields {
         return list.getValue().stream().map(Fields::new).toList();
     }
 
+    /** Returns a list of values. A single value is a list of one. */
+    List<String> texts(String key) {
+        return value(key) instanceof SequenceNode list
+                ? list.getValue().stream().map(each -> text(key, each)).toList()
+                : List.of(text(key));
+    }
+
     void require(boolean condition, String key, Text problem) {
         if (!condition) {
             throw error(key, problem);

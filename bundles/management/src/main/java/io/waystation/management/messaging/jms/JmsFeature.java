@@ -16,12 +16,12 @@ import io.waystation.management.security.acl.NodeAccess;
 
 import java.util.List;
 
-/** JMS destinations and their policies. */
+/** JMS destinations with their policies and routes. */
 public final class JmsFeature implements ManagementFeature {
 
     @Override
     public List<Class<?>> endpoints() {
-        return List.of(JmsManagement.class, JmsBrowser.class, JmsApi.class, JmsPolicies.class);
+        return List.of(JmsManagement.class, JmsBrowser.class, JmsApi.class, JmsPolicies.class, JmsMessageRoutes.class);
     }
 
     @Override

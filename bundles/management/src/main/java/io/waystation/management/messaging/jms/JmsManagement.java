@@ -1,5 +1,6 @@
 package io.waystation.management.messaging.jms;
 
+import io.waystation.internal.access.AccessRules;
 import static io.waystation.management.messaging.jms.JmsCalls.request;
 import static io.waystation.management.messaging.jms.JmsCalls.validName;
 import static io.waystation.management.messaging.jms.JmsCalls.withArguments;
@@ -210,9 +211,13 @@ public final class JmsManagement {
         }
     }
 
-    /** Returns whether the setting {@code JMS_LINK_ROLE} lets this user create links. */
+    /** Returns whether the setting {@code JMS_LINK_ROLE} lets this user create links and routes. */
     public boolean mayLink() {
         return links.mayLink().getAsBoolean();
+    }
+
+    AccessRules clientRules() {
+        return links.clients().get();
     }
 
     /** Lets a user who may not create links repeat an existing one, as a setup script does. */

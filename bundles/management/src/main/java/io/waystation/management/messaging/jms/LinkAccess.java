@@ -67,14 +67,18 @@ public record LinkAccess(
     String describe() {
         return "%s: send to the RocketMQ topic: %s; read it: %s; send to the JMS destination: %s; read it: %s"
                 .formatted(
-                        accessControl ? "access gained" : "access gained once access control is on",
+                        heading(accessControl),
                         names(sendToTopic),
                         names(readTopic),
                         names(sendToDestination),
                         names(readDestination));
     }
 
-    private static String names(List<String> users) {
+    static String heading(boolean accessControl) {
+        return accessControl ? "access gained" : "access gained once access control is on";
+    }
+
+    static String names(List<String> users) {
         if (users.size() > AUDITED_NAMES_MAX) {
             return names(users.subList(0, AUDITED_NAMES_MAX))
                     + " and "

@@ -100,25 +100,12 @@ record DestinationDialogs(ConsoleView view) {
     }
 
     private Div preview(LinkAccess access) {
-        Paragraph open = new Paragraph(view.getTranslation("jms.link.open"));
-        open.setVisible(!access.accessControl());
-        Div preview =
-                new Div(
-                        new Paragraph(view.getTranslation("jms.link.help")),
-                        open,
-                        new UnorderedList(
-                                gain("jms.link.sendToTopic", access.sendToTopic()),
-                                gain("jms.link.readTopic", access.readTopic()),
-                                gain("jms.link.sendToDestination", access.sendToDestination()),
-                                gain("jms.link.readDestination", access.readDestination())));
-        preview.setId("preview");
-        return preview;
-    }
-
-    private ListItem gain(String key, List<String> users) {
-        String names =
-                users.isEmpty() ? view.getTranslation("jms.link.nobody") : String.join(", ", users);
-        return new ListItem(view.getTranslation(key, names));
+        return new AccessPreview(view, "jms.link.help", access.accessControl())
+                .gain("jms.link.sendToTopic", access.sendToTopic())
+                .gain("jms.link.readTopic", access.readTopic())
+                .gain("jms.link.sendToDestination", access.sendToDestination())
+                .gain("jms.link.readDestination", access.readDestination())
+                .content();
     }
 
     private static Map<String, Object> read(Map<String, Supplier<Object>> fields) {

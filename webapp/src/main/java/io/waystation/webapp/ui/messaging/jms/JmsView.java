@@ -1,5 +1,6 @@
 package io.waystation.webapp.ui.messaging.jms;
 
+import io.waystation.management.messaging.jms.JmsMessageRoutes;
 import com.vaadin.flow.component.tabs.TabSheet;
 import com.vaadin.flow.router.Route;
 
@@ -19,7 +20,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 
 /**
- * Shows the JMS destinations, policies, subscriptions, in-doubt XA transactions and client
+ * Shows the JMS destinations, policies, routes, subscriptions, in-doubt XA transactions and client
  * libraries, one tab each.
  */
 @Route(value = "jms", layout = MainLayout.class)
@@ -52,6 +53,7 @@ public final class JmsView extends LiveView<Runnable> {
                 JmsPolicies.PUT_JMS_POLICY,
                 "jms-create-policy",
                 () -> new PolicyForm(this).create());
+        action(JmsMessageRoutes.PUT_JMS_ROUTE, "jms-create-route", () -> new RouteForm(this).create());
         tab(
                 "destinations",
                 new DestinationTable(this),
@@ -63,6 +65,7 @@ public final class JmsView extends LiveView<Runnable> {
                     new PolicyTable(this),
                     operator ->
                             PolicyTable.withDefaults(operator.feature(JmsPolicies.class).list()));
+            tab("routes", new RouteTable(this), operator -> operator.feature(JmsMessageRoutes.class).list());
         }
         tab(
                 "subscriptions",

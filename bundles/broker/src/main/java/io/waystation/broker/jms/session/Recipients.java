@@ -1,0 +1,116 @@
+package io.waystation.broker.jms.session;
+
+import io.waystation.broker.jms.policy.StoredRoute;
+import io.waystation.broker.jms.queue.Catalog;
+import io.waystation.broker.jms.queue.Destination;
+import io.waystation.broker.jms.queue.Subscription;
+import io.waystation.broker.jms.queue.SubscriptionSpec;
+import io.waystation.wire.jms.JmsFields;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Queue;
+import java.util.Set;
+
+/**
+ * Finds the subscriptions that get a message: those of its destination, and of each destination to
+ * which routes lead from there. An instance is the search for one message that has routes.
+ */
+final class Recipients {
+    private final Catalog catalog;
+    private final Destination first;
+    private final @Nullable Sent message;
+    private final Set<Destination> reached = new HashSet<>();
+    private final Queue<Destination> unvisited = new ArrayDeque<>();
+    private final Set<Subscription> found = new LinkedHashSet<>();
+
+    private record Sent(JmsFields envelope, long connection, String clientId) {}
+
+    private Recipients(Catalog catalog, Destination first, @Nullable Sent message) {
+        this.catalog = catalog;
+        this.first = first;
+        this.message = message;
+    }
+
+    /** Returns the subscriptions that accept a message, each once. */
+    static List<Subscription> of(
+            Catalog catalog,
+            Destination destination,
+            JmsFields envelope,
+            long connection,
+            String clientId) {
+        if (!destination.routesIn(catalog.routes()).isEmpty()) {
+            return new Recipients(catalog, destination, new Sent(envelope, connection, clientId))
+                    .search();
+        }
+        List<Subscription> targets = new ArrayList<>(1);
+        for (Subscription subscription : catalog.sources().recipients(destination)) {
+            if (subscription.spec().accepts(envelope, connection, clientId)) {
+                targets.add(subscription);
+            }
+        }
+        return targets;
+    }
+
+    /** Returns at least the subscriptions that any message for a destination can reach. */
+    static List<Subscription> possible(Catalog catalog, Destination destination) {
+        return destination.routesIn(catalog.routes()).isEmpty()
+                ? catalog.sources().recipients(destination)
+                : new Recipients(catalog, destination, null).search();
+    }
+
+    private List<Subscription> search() {
+        reach(first);
+        while (!unvisited.isEmpty()) {
+            visit(unvisited.remove());
+        }
+        return List.copyOf(found);
+    }
+
+    private void reach(Destination destination) {
+        if (reached.add(destination)) {
+            unvisited.add(destination);
+        }
+    }
+
+    private void visit(Destination destination) {
+        Set<Long> virtual = HashSet.newHashSet(1);
+        boolean isForwarded = false;
+        for (StoredRoute each : destination.routesIn(catalog.routes())) {
+            if (message != null && !each.selector().matches(message.envelope, 1)) {
+                continue;
+            }
+            isForwarded |= message != null && each.route().isForward();
+            if (each.route().isVirtual()) {
+                virtual.add(each.id());
+            } else {
+                each.route().to().forEach(target -> reach(catalog.get(target.address())));
+            }
+        }
+        for (Subscription subscription : catalog.sources().recipients(destination)) {
+            StoredRoute route = subscription.route();
+            if (route != null && subscription.destination() != destination) {
+                if (virtual.contains(route.id())) {
+                    reach(subscription.destination());
+                }
+            } else if (!isForwarded && accepts(subscription, destination)) {
+                found.add(subscription);
+            }
+        }
+    }
+
+    /** Only the link through which a message has arrived must not export it again. */
+    private boolean accepts(Subscription subscription, Destination destination) {
+        if (message == null) {
+            return true;
+        }
+        SubscriptionSpec spec = subscription.spec();
+        return (spec.isBridge() && destination != first)
+                || spec.accepts(message.envelope, message.connection, message.clientId);
+    }
+}

@@ -1,0 +1,92 @@
+package io.waystation.wire.jms;
+
+import io.waystation.wire.CodedMessage;
+
+import java.util.List;
+
+/**
+ * The permanent queues, or the permanent topics, whose names match a pattern. It is written as
+ * {@code queue://ORDERS.>} or {@code topic://PRICES}. Immutable.
+ */
+public final class AddressPattern {
+    private static final String QUEUE = "queue://";
+    private static final String TOPIC = "topic://";
+
+    private final JmsAddress address;
+    private final DestinationPattern names;
+
+    /** The text with which every matching name begins, which rules most names out cheaply. */
+    private final String start;
+
+    AddressPattern(JmsAddress address) {
+        this.address = address;
+        names = DestinationPattern.parse(address.name());
+        start = address.name().split("\\.?[*>]", 2)[0];
+    }
+
+    static AddressPattern parse(String text) {
+        if ((!text.startsWith(QUEUE) && !text.startsWith(TOPIC)) || text.contains(",")) {
+            throw JmsError.INVALID_REQUEST.exception(
+                    CodedMessage.of(
+                            "JMS_ROUTE_ADDRESS",
+                            "'{0}' must be queue:// or topic:// and one name, without a comma",
+                            PolicyRules.printable(text)));
+        }
+        String name = text.substring(QUEUE.length());
+        PolicyRules.checkPattern(name);
+        return new AddressPattern(
+                text.startsWith(QUEUE) ? JmsAddress.queue(name) : JmsAddress.topic(name));
+    }
+
+    /** Returns the kind, with the pattern as the name. */
+    public JmsAddress address() {
+        return address;
+    }
+
+    public DestinationPattern names() {
+        return names;
+    }
+
+    /** Returns whether this stands for one destination. */
+    public boolean isLiteral() {
+        return start.length() == address.name().length();
+    }
+
+    public boolean matches(JmsAddress destination) {
+        return destination.kind() == address.kind()
+                && destination.name().startsWith(start)
+                && names.matches(destination.name());
+    }
+
+    /** Returns whether a destination can match both patterns. */
+    public boolean overlaps(AddressPattern other) {
+        if (address.kind() != other.address.kind()) {
+            return false;
+        }
+        List<String> own = names.segments();
+        List<String> others = other.names.segments();
+        for (int i = 0; i < Math.max(own.size(), others.size()); i++) {
+            if (is(DestinationPattern.ANY_SUFFIX, own, i)
+                    || is(DestinationPattern.ANY_SUFFIX, others, i)) {
+                return true;
+            }
+            if (i == own.size()
+                    || i == others.size()
+                    || !(is(own.get(i), others, i)
+                            || is(DestinationPattern.ANY_SEGMENT, own, i)
+                            || is(DestinationPattern.ANY_SEGMENT, others, i))) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private static boolean is(String segment, List<String> segments, int index) {
+        return index < segments.size() && segments.get(index).equals(segment);
+    }
+
+    @Override
+    public String toString() {
+        return (address.isQueue() ? QUEUE : TOPIC) + address.name();
+    }
+}
