@@ -188,6 +188,39 @@ final class JmsDestinationConsoleTest {
     }
 
     @Test
+    @CarriesOut(
+            view = "JMS",
+            value = {"PUT_JMS_ROUTE", "DELETE_JMS_ROUTE"})
+    void previewsCreatesAndDeletesARoute() throws JMSException {
+        browser.go("/jms");
+        browser.click("#routes-tab");
+        browser.seeText("#routes", "VirtualTopics (built in)");
+        browser.click("#jms-create-route");
+        browser.type("#name", "alias");
+        browser.type("#from", "queue://ALIAS");
+        browser.choose("#mode", "Forward");
+        browser.typeArea("#to", "queue://ALIAS");
+        browser.click("#submit");
+        browser.seeText("#to", "in a cycle");
+        browser.typeArea("#to", "queue://REAL\ntopic://REAL");
+        browser.picture("jms-route-form");
+        browser.click("#submit");
+        browser.seeText("#preview", "Can then send to the targets");
+        browser.seeGone("#from");
+        browser.click("#submit");
+        browser.seeText("#routes", "queue://REAL, topic://REAL");
+        browser.picture("jms-routes");
+        try (JMSContext jms = factory.createContext()) {
+            jms.createProducer().send(jms.createQueue("ALIAS"), "routed");
+            JMSConsumer consumer = jms.createConsumer(jms.createQueue("REAL"));
+            assertEquals("routed", consumer.receive(TIMEOUT_MS).getBody(String.class));
+        }
+        browser.click("[data-action=jms-delete][data-row='alias']");
+        browser.click("#confirm");
+        browser.seeTextGone("#routes", "ALIAS");
+    }
+
+    @Test
     void showsWhatADuplicateWindowHasDropped() {
         browser.go("/jms");
         browser.click("#policies-tab");

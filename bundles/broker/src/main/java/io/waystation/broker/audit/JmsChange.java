@@ -61,7 +61,8 @@ record JmsChange(String action, String target, String arguments, @Nullable Long 
     /** Every command that is not named here is audited, so that a new one cannot be forgotten. */
     private static boolean isQuery(JmsCommand command, JmsFields fields) {
         return switch (command) {
-            case BROWSE, PREVIEW_PURGE, MEASURE_DESTINATIONS, EFFECTIVE_SETTINGS, CHECK_ROUTE -> true;
+            case BROWSE, PREVIEW_PURGE, MEASURE_DESTINATIONS, EFFECTIVE_SETTINGS, CHECK_ROUTE ->
+                    true;
             case REPUBLISH -> !fields.has(JmsField.MESSAGES) && !fields.has(JmsField.BODY);
             default -> command.name().startsWith("LIST_");
         };

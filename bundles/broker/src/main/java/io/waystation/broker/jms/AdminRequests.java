@@ -1,10 +1,10 @@
 package io.waystation.broker.jms;
 
-import io.waystation.broker.jms.policy.StoredRoute;
 import io.waystation.broker.group.format.Deletion;
 import io.waystation.broker.jms.bridge.Bridges;
 import io.waystation.broker.jms.policy.DestinationSettings;
 import io.waystation.broker.jms.policy.OwnSettings;
+import io.waystation.broker.jms.policy.StoredRoute;
 import io.waystation.broker.jms.queue.Browser;
 import io.waystation.broker.jms.queue.BulkTransfer;
 import io.waystation.broker.jms.queue.Catalog;
@@ -200,7 +200,7 @@ final class AdminRequests {
     private List<DestinationPattern> missingSources(
             JmsAddress address, @Nullable Destination existing) {
         DestinationPattern topic =
- address.isQueue() ? catalog.routes().awaitedTopic(address.name()) : null;
+                address.isQueue() ? catalog.routes().awaitedTopic(address.name()) : null;
         if (topic == null) {
             return List.of();
         }

@@ -102,7 +102,8 @@ final class Envelopes {
     }
 
     /** Decodes an envelope that has its whole body, with the expiration that applies now. */
-    static QueueMessage decode(JmsFields envelope, long expirationMs, @Nullable JmsAddress location) {
+    static QueueMessage decode(
+            JmsFields envelope, long expirationMs, @Nullable JmsAddress location) {
         JmsAddress replyTo = envelope.find(JmsField.REPLY_TO);
         byte[] original = envelope.find(JmsField.ORIGINAL);
         return QueueMessage.to(address(envelope.get(JmsField.DESTINATION)), body(envelope))

@@ -1,6 +1,5 @@
 package io.waystation.gateway.queue;
 
-import io.waystation.wire.jms.FullDestination;
 import io.waystation.gateway.queue.Departure.Presence;
 import io.waystation.spi.protocol.queue.QueueAddress;
 import io.waystation.spi.protocol.queue.QueueBody;
@@ -8,6 +7,7 @@ import io.waystation.spi.protocol.queue.QueueConnection;
 import io.waystation.spi.protocol.queue.QueueMessage;
 import io.waystation.wire.WireException;
 import io.waystation.wire.jms.DestinationPattern;
+import io.waystation.wire.jms.FullDestination;
 import io.waystation.wire.jms.JmsError;
 import io.waystation.wire.jms.JmsField;
 import io.waystation.wire.jms.JmsFields;

@@ -43,9 +43,7 @@ public record JmsNames(boolean isQueue, List<String> segments, Predicate<String>
             deciding.forEach(rule -> names.add(generalName(fixed, withLength(rule, fixed.size()))));
         }
         return names.stream()
-                .filter(name ->
-                        matcher.test(name)
-                                && isWanted.test(rules.ofJms(isQueue, name)))
+                .filter(name -> matcher.test(name) && isWanted.test(rules.ofJms(isQueue, name)))
                 .findFirst()
                 .orElse(null);
     }

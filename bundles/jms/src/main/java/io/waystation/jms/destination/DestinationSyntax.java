@@ -1,8 +1,8 @@
 package io.waystation.jms.destination;
 
-import io.waystation.wire.jms.MessageRoute;
 import io.waystation.wire.jms.DestinationPattern;
 import io.waystation.wire.jms.JmsAddress;
+import io.waystation.wire.jms.MessageRoute;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

@@ -1,10 +1,10 @@
 package io.waystation.jms.destination;
 
-import io.waystation.wire.jms.MessageRoute;
 import io.waystation.jms.error.JmsExceptions;
 import io.waystation.wire.WireException;
 import io.waystation.wire.jms.DestinationPattern;
 import io.waystation.wire.jms.JmsAddress;
+import io.waystation.wire.jms.MessageRoute;
 
 import org.jspecify.annotations.Nullable;
 

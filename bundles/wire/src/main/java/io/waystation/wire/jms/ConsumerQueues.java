@@ -39,7 +39,9 @@ final class ConsumerQueues {
         return isValid ? new ConsumerQueues(topics, form, nameAt) : null;
     }
 
-    /** Returns the topic or pattern to which a queue subscribes, or null if it is not one of these. */
+    /**
+     * Returns the topic or pattern to which a queue subscribes, or null if it is not one of these.
+     */
     @Nullable DestinationPattern topicOf(String queue) {
         if (!queue.startsWith(start)) {
             return null;

@@ -140,12 +140,14 @@ public enum JmsCommand {
     PREVIEW_PURGE,
 
     /**
-     * Lists the saved {@linkplain MessageRoute#attributes message routes} in the response field {@code ITEMS}.
+     * Lists the saved {@linkplain MessageRoute#attributes message routes} in the response field
+     * {@code ITEMS}.
      */
     LIST_ROUTES,
 
     /**
-     * Creates or replaces the route that the {@linkplain MessageRoute#attributes arguments} describe, and creates the destinations that it names. Feature level 7.
+     * Creates or replaces the route that the {@linkplain MessageRoute#attributes arguments}
+     * describe, and creates the destinations that it names. Feature level 7.
      */
     PUT_ROUTE,
 

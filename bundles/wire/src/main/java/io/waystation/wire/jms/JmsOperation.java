@@ -99,7 +99,8 @@ public enum JmsOperation {
      * DURABLE}, {@code SHARED} and {@code NO_LOCAL} may also be set.
      *
      * <p>With {@code VENDOR_SYNTAX}, the name is a comma-separated list of {@linkplain
-     * DestinationPattern patterns}, and a queue of the {@linkplain MessageRoute#BUILT_IN built-in route} is subscribed to its topic.
+     * DestinationPattern patterns}, and a queue of the {@linkplain MessageRoute#BUILT_IN built-in
+     * route} is subscribed to its topic.
      */
     OPEN_CONSUMER(21009, true),
 

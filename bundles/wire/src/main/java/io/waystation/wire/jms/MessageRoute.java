@@ -63,7 +63,10 @@ public final class MessageRoute {
         this.selector = selector;
         AddressPattern first = to.get(0);
         boolean mayBeVirtual =
-                to.size() == 1 && !isForward && !from.address().isQueue() && first.address().isQueue();
+                to.size() == 1
+                        && !isForward
+                        && !from.address().isQueue()
+                        && first.address().isQueue();
         queues = mayBeVirtual ? ConsumerQueues.of(from.names(), first.names()) : null;
         AddressPattern all = queues == null ? null : queues.queuesOf(from.names());
         reach = all == null ? this.to : Collections.singletonList(all);
@@ -90,7 +93,8 @@ public final class MessageRoute {
         require(
                 !to.isEmpty() && to.size() <= TARGETS_MAX,
                 "to",
-                CodedMessage.of("JMS_ROUTE_TARGETS", "A route needs 1 to {0} targets", TARGETS_MAX));
+                CodedMessage.of(
+                        "JMS_ROUTE_TARGETS", "A route needs 1 to {0} targets", TARGETS_MAX));
         require(
                 selector.length() <= SELECTOR_CHARS_MAX,
                 "selector",

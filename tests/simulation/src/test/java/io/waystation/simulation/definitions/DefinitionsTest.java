@@ -70,6 +70,9 @@ jmsQueues:
     rocketmqTopic: orders-in
 jmsTopics:
   - name: "价格: #1"
+jmsRoutes:
+  - {name: large, from: queue://IN, to: [queue://LARGE, topic://NEWS], mode: forward, selector: n > 9}
+  - {name: virtual, from: topic://NEWS.>, to: 'queue://Readers.*.{name}', mode: copy}
 quotas:
   - {kind: send, name: shop, topic: "*", messagesPerSecond: 500}
 permissions:
@@ -127,6 +130,7 @@ permissions:
                                 "CREATE_TOPIC",
                                 "CREATE_GROUP",
                                 "PUT_JMS_POLICY",
+                                "PUT_JMS_ROUTE",
                                 "PUT_JMS_DESTINATION",
                                 "PUT_QUOTA",
                                 "PUT_TOPIC_POLICY",
@@ -245,6 +249,10 @@ jmsQueues: [{name: A, messagesMax: 1.000}] => plain digits
 jmsQueues: [{name: ORDERS.IN, rocketmqTopic: ''}] => Ending a link
 jmsTopics: [{name: A, rocketmqTopic: orders-in}] => another destination
 jmsTopics: [{name: A, rocketmqTopic: orders}] => home group
+jmsRoutes: [{name: r, from: topic://NEWS, to: queue://IN, mode: copy}] => cycle
+jmsRoutes: [{name: r, from: queue://A, to: queue://B, mode: copy, selector: n >}] => selector
+jmsRoutes: [{name: r, from: A, to: queue://B, mode: copy}] => queue:// or topic://
+jmsRoutes: [{name: r, from: queue://A, to: queue://B}] => "mode" is required
 quotas: [{kind: send, name: shop, topic: a}] => needs a rate
 permissions: [{accessKey: shop, topics: {a: ALL}}] => must be one of
 permissions: [{accessKey: shop, secretKey: abc}] => Unknown field
@@ -257,6 +265,10 @@ permissions: [{accessKey: shop, secretKey: abc}] => Unknown field
     void anOperatorGetsNoMoreRightsThroughAFile() throws IOException {
         assertRefused(node.api(), "permissions: [{accessKey: shop}]", "ADMINISTRATOR");
         assertRefused(node.api(), "jmsQueues: [{name: A, rocketmqTopic: a}]", "JMS_LINK_ROLE");
+        assertRefused(
+                node.api(),
+                "jmsRoutes: [{name: r, from: queue://A, to: queue://B, mode: copy}]",
+                "JMS_LINK_ROLE");
         try (ApiPort _ = new ApiPort(node)) {
             String exported = node.execute("config", "export");
             assertTrue(exported.contains("permissions are omitted"), exported);

@@ -71,6 +71,20 @@ final class JmsBridgeTest {
     }
 
     @Test
+    void aRoutedImportIsExportedByItsTargetsLinkButNotByItsOwn() {
+        client.configure(JmsAddress.queue("AUDIT"), "rocketmqTopic", "audit");
+        client.putRoute("r copy queue://ORDERS.IN queue://AUDIT");
+        node.mayRefuseWrites = false;
+        node.advanceTime(1_000);
+        sendByRocketMq(StandardCharsets.UTF_8.encode("m"), 0);
+        node.advanceTime(2_000);
+        assertEquals(List.of(1, 1), List.of(topic().size(), topic("audit").size()));
+        assertEquals(List.of("m"), client.consume(client.open(QUEUE)));
+        assertEquals(List.of("m"), client.consume(client.open(JmsAddress.queue("AUDIT"))));
+        node.assertEmpty();
+    }
+
+    @Test
     void mapsPropertiesAndDeadLettersACopyThatDoesNotFit() {
         client.send(
                 message(QUEUE, "a")
@@ -178,9 +192,13 @@ final class JmsBridgeTest {
     }
 
     private List<StoredMessage> topic() {
+        return topic("orders");
+    }
+
+    private List<StoredMessage> topic(String name) {
         List<StoredMessage> found = new ArrayList<>();
         GroupView view = node.engine.view();
-        view.queue(view.topic("orders"), 0)
+        view.queue(view.topic(name), 0)
                 .read(
                         0,
                         new QueueIndex.Limits(999, 1 << 20, 999),

@@ -27,7 +27,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
-/** Tests who may link a JMS destination to a RocketMQ topic, and what the link is said to grant. */
+/** Tests who may create a JMS link or a route, and what each is said to grant. */
 @Tag("full")
 @Tag("simulation")
 @Execution(ExecutionMode.CONCURRENT)
@@ -134,6 +134,56 @@ final class JmsLinkAccessTest {
     }
 
     @Test
+    void aRouteNeedsTheRoleOfALinkAndNamesWhoGainsAccess() throws Exception {
+        NodeApi operator = node.api();
+        NodeApi administrator = nodes.administrator();
+        Map.of(
+                        "shop", Map.of("ORDERS.EU", "PUB"),
+                        "legacy", Map.of("ALIAS", "PUB"),
+                        "auditor", Map.of("ARCHIVE", "SUB", "ORDERS.EU", "SUB"),
+                        "both", Map.of("*", "PUB|SUB"),
+                        "neither", Map.of("other", "PUB|SUB"))
+                .forEach((user, topics) ->
+                        administrator.post(
+                                "/client-users", Map.of("accessKey", user, "topics", topics)));
+        administrator.post("/access-control", Map.of("on", true));
+        administrator.put("/jms/routes/before", route("ALIAS", "ORDERS.US"));
+        administrator.put("/jms/routes/after", route("AUDIT", "ARCHIVE"));
+        String put = "jms put-route audit copy queue://ORDERS.* queue://AUDIT";
+        try (ApiPort _ = new ApiPort(node)) {
+            assertEquals(
+                    """
+                    [{"accessControl":true,"permitted":false,"sendToTargets":["legacy","shop"],"readSource":["auditor"]}]\
+                    """,
+                    node.execute((put + " --dry-run --json").split(" ")).strip());
+            assertRestricted(() -> node.execute(put.split(" ")));
+
+            administrator.put("/jms/routes/audit", route("ORDERS.*", "AUDIT"));
+            assertEquals(
+                    "access gained: send to the targets: legacy, shop; read the source: auditor;"
+                            + " copy queue://ORDERS.* to [queue://AUDIT]",
+                    lastAudit(administrator, "PUT_JMS_ROUTE").path("after").asText());
+            node.execute(put.split(" "));
+            assertRestricted(() -> operator.put("/jms/routes/audit", route("ORDERS.*", "MINE")));
+            operator.post("/jms/queues/ALIAS/messages", Map.of("body", "m"));
+            assertEquals(1, operator.get("/jms/queues/ARCHIVE").path("depth").asInt());
+
+            node.execute("jms", "delete-route", "audit", "--yes");
+            assertEquals(
+                    List.of("after", "before", "VirtualTopics"),
+                    node.execute("jms", "routes")
+                            .lines()
+                            .skip(1)
+                            .map(line -> line.split(" ", 2)[0])
+                            .toList());
+        }
+    }
+
+    private static Map<String, Object> route(String from, String to) {
+        return Map.of("mode", "copy", "from", "queue://" + from, "to", List.of("queue://" + to));
+    }
+
+    @Test
     void inAnUpgradedInstallationOperatorsStillLink() throws Exception {
         node.stop();
         // The data of the second release is at level 2.
@@ -187,9 +237,13 @@ final class JmsLinkAccessTest {
     }
 
     private static JsonNode lastAudit(NodeApi administrator) {
+        return lastAudit(administrator, "PUT_JMS_DESTINATION");
+    }
+
+    private static JsonNode lastAudit(NodeApi administrator, String action) {
         List<JsonNode> newestFirst = administrator.get("/audit").findParents("action");
         return newestFirst.stream()
-                .filter(entry -> entry.path("action").asText().equals("PUT_JMS_DESTINATION"))
+                .filter(entry -> entry.path("action").asText().equals(action))
                 .findFirst()
                 .orElseThrow();
     }

@@ -233,6 +233,35 @@ final class JmsWildcardAccessTest {
     }
 
     @Test
+    void aSavedRouteGrantsItsQueuesTheTopicUntilItIsDeleted() {
+        permit("Consumer.*");
+        admin.configure(SUBSCRIBER, "messagesMax", 0L);
+        admin.putRoute("granted copy topic://VirtualTopic.> queue://Consumer.*.{name}");
+        long subscribed = user.open(vendor(SUBSCRIBER));
+        long later = user.open(vendor(queue("Consumer.B.VirtualTopic.X")));
+        admin.send(message(topic("VirtualTopic.X"), "granted"));
+        assertEquals(List.of("granted"), user.consume(subscribed));
+        assertEquals(List.of("granted"), user.consume(later));
+
+        user.received.clear();
+        user.listen(subscribed);
+        admin.deleteRoute("granted");
+        admin.send(message(topic("VirtualTopic.X"), "secret"));
+        assertRefused(subscribed);
+        assertEquals(List.of(), user.consume(later));
+    }
+
+    @Test
+    void aSenderNeedsOnlyTheRightToTheSourceOfARoute() {
+        permit("!ALIAS");
+        admin.putRoute("alias forward queue://ALIAS queue://REAL");
+        user.send(message(queue("ALIAS"), "routed"));
+        assertFails(JmsError.SECURITY, () -> user.send(message(queue("REAL"), "direct")));
+        assertFails(JmsError.SECURITY, () -> user.putRoute("own copy queue://REAL queue://MINE"));
+        assertEquals(List.of("routed"), admin.consume(admin.open(queue("REAL"))));
+    }
+
+    @Test
     void anExclusiveConsumerWithoutTheRightDoesNotBlockTheQueue() {
         permit("Q");
         user.open(vendor(queue("Q")).with(EXCLUSIVE, true));

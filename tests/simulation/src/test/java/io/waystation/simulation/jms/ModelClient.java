@@ -134,6 +134,30 @@ final class ModelClient {
         manage(JmsCommand.PUT_POLICY, fields(PROPERTIES, arguments));
     }
 
+    /** Saves a route that is written as {@code NAME MODE FROM TO,TO}, and optionally a selector. */
+    void putRoute(String route) {
+        String[] words = (route + " ").split(" ", 5);
+        manage(
+                JmsCommand.PUT_ROUTE,
+                fields(
+                        PROPERTIES,
+                        Map.of(
+                                "name",
+                                words[0],
+                                "mode",
+                                words[1],
+                                "from",
+                                words[2],
+                                "to",
+                                words[3],
+                                "selector",
+                                words[4])));
+    }
+
+    void deleteRoute(String name) {
+        manage(JmsCommand.DELETE_ROUTE, fields(PROPERTIES, Map.of("name", name)));
+    }
+
     /** Runs a purge, move or retry to its end, and returns the number of affected messages. */
     int transfer(JmsCommand command, JmsFields request) {
         int count = 0;

@@ -1,10 +1,10 @@
 package io.waystation.broker.jms.queue;
 
-import io.waystation.broker.jms.policy.StoredRoute;
-import io.waystation.broker.jms.policy.MessageRoutes;
 import io.waystation.broker.jms.policy.DestinationSettings;
+import io.waystation.broker.jms.policy.MessageRoutes;
 import io.waystation.broker.jms.policy.OwnSettings;
 import io.waystation.broker.jms.policy.Policies;
+import io.waystation.broker.jms.policy.StoredRoute;
 import io.waystation.broker.jms.store.Row;
 import io.waystation.broker.jms.store.RowWriter;
 import io.waystation.wire.CodedMessage;
@@ -42,7 +42,9 @@ public final class Destination {
 
     long idleSinceNs;
 
-    /** The uncommitted messages for this destination that none of its own subscriptions will store. */
+    /**
+     * The uncommitted messages for this destination that none of its own subscriptions will store.
+     */
     int passingThrough;
 
     private final Policies policies;
@@ -126,7 +128,9 @@ public final class Destination {
         return settings;
     }
 
-    /** Returns the routes of the messages that are sent here. It is cheap unless they have changed. */
+    /**
+     * Returns the routes of the messages that are sent here. It is cheap unless they have changed.
+     */
     public List<StoredRoute> routesIn(MessageRoutes all) {
         if (routesVersion != all.version()) {
             routes = all.from(address);

@@ -1,11 +1,11 @@
 package io.waystation.broker.jms.queue;
 
-import io.waystation.wire.jms.RouteRules;
 import io.waystation.internal.alarm.SharedLimit;
 import io.waystation.spi.alarm.ReplicaAlarms;
 import io.waystation.wire.jms.JmsError;
 import io.waystation.wire.jms.JmsProtocol;
 import io.waystation.wire.jms.PolicyRules;
+import io.waystation.wire.jms.RouteRules;
 
 /** Limits on the number of JMS objects, which bound the master's memory use. */
 public enum Limit {

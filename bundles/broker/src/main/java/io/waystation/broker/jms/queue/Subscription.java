@@ -1,13 +1,14 @@
 package io.waystation.broker.jms.queue;
 
-import io.waystation.broker.jms.policy.StoredRoute;
-import org.jspecify.annotations.Nullable;
 import io.waystation.broker.jms.policy.DestinationSettings;
+import io.waystation.broker.jms.policy.StoredRoute;
 import io.waystation.broker.jms.selector.Selector;
 import io.waystation.broker.jms.store.PackedTable;
 import io.waystation.internal.alarm.SharedLimit;
 import io.waystation.wire.jms.DestinationPattern;
 import io.waystation.wire.jms.JmsSetting;
+
+import org.jspecify.annotations.Nullable;
 
 import java.util.HashMap;
 import java.util.HashSet;

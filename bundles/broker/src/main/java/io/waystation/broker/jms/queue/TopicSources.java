@@ -2,19 +2,20 @@ package io.waystation.broker.jms.queue;
 
 import io.waystation.broker.jms.policy.MessageRoutes;
 import io.waystation.broker.jms.policy.StoredRoute;
-import org.jspecify.annotations.Nullable;
-import io.waystation.wire.jms.JmsAddress;
-import java.util.Objects;
 import io.waystation.broker.jms.store.Row;
 import io.waystation.broker.jms.store.RowWriter;
 import io.waystation.broker.jms.store.Rows;
 import io.waystation.broker.jms.store.Table;
 import io.waystation.spi.alarm.ReplicaAlarms;
 import io.waystation.wire.jms.DestinationPattern;
+import io.waystation.wire.jms.JmsAddress;
+
+import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * The subscriptions that receive the messages of topics other than their own destination: wildcard

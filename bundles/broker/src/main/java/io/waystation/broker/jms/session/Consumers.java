@@ -76,7 +76,10 @@ final class Consumers {
         exclusive.forget(connection);
     }
 
-    /** Applies changed access rules and routes, and gives wildcard consumers the queues that are new. */
+    /**
+     * Applies changed access rules and routes, and gives wildcard consumers the queues that are
+     * new.
+     */
     void refresh(AccessRules rules) {
         open.follow(rules, catalog.routes().version());
         sets.addNewQueues();
@@ -101,7 +104,9 @@ final class Consumers {
         boolean isVendorSyntax = request.is(JmsField.VENDOR_SYNTAX) && !address.isTemporary();
         List<String> names = isVendorSyntax ? List.of(address.name().split(",", -1)) : List.of();
         Predicate<String> isPattern =
-                address.isQueue() ? catalog.routes()::isQueuePattern : DestinationPattern::hasWildcard;
+                address.isQueue()
+                        ? catalog.routes()::isQueuePattern
+                        : DestinationPattern::hasWildcard;
         boolean isMultiple = names.size() > 1 || names.stream().anyMatch(isPattern);
         if (address.isQueue() && isMultiple) {
             sets.open(connection, caller, request, names);

@@ -333,7 +333,8 @@ public final class Dispatcher {
             boolean isLocation =
                     source.isQueue()
                             || (consumer.subscription().sources().isEmpty()
-                                    && !source.equals(JmsFields.peek(stored, JmsField.DESTINATION)));
+                                    && !source.equals(
+                                            JmsFields.peek(stored, JmsField.DESTINATION)));
             item.with(JmsField.DESTINATION, isLocation ? source : null);
             temporaries.reveal(JmsFields.peek(stored, JmsField.REPLY_TO), consumer.connection.user);
         }

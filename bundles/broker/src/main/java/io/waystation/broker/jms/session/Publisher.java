@@ -1,11 +1,10 @@
 package io.waystation.broker.jms.session;
 
-import io.waystation.wire.jms.FullDestination;
-import io.waystation.broker.jms.queue.Limit;
 import io.waystation.broker.group.alarm.ExpiredArrivals;
 import io.waystation.broker.group.alarm.IgnoredProperties;
 import io.waystation.broker.jms.queue.Destination;
 import io.waystation.broker.jms.queue.DestinationStorage;
+import io.waystation.broker.jms.queue.Limit;
 import io.waystation.broker.jms.queue.QueueStore;
 import io.waystation.broker.jms.queue.QueuedMessage;
 import io.waystation.broker.jms.queue.Subscription;
@@ -14,6 +13,7 @@ import io.waystation.broker.jms.request.Caller;
 import io.waystation.internal.access.Permission;
 import io.waystation.spi.alarm.ReplicaAlarms;
 import io.waystation.wire.WireException;
+import io.waystation.wire.jms.FullDestination;
 import io.waystation.wire.jms.JmsAddress;
 import io.waystation.wire.jms.JmsError;
 import io.waystation.wire.jms.JmsField;
@@ -230,11 +230,12 @@ final class Publisher {
                         encoded.length + chunkedBytes,
                         Destination.NO_OWNER,
                         SubscriptionSpec.BRIDGE_CLIENT_ID);
-        if (plan.targets.size() > COPIES_MAX || !plan.targets.stream()
-                .allMatch(target ->
-                        !target.awaitsCopies()
-                                && target.accepts(1, plan.bytes)
-                                && storage.refusalOf(target) == null)) {
+        if (plan.targets.size() > COPIES_MAX
+                || !plan.targets.stream()
+                        .allMatch(target ->
+                                !target.awaitsCopies()
+                                        && target.accepts(1, plan.bytes)
+                                        && storage.refusalOf(target) == null)) {
             return false;
         }
         List<Long> chunks = new ArrayList<>();
@@ -313,7 +314,8 @@ final class Publisher {
         JmsAddress queue = ReplyAliases.queueOf(address);
         Destination destination =
                 queue == null ? store.catalog().use(address) : store.catalog().get(queue);
-        List<Subscription> targets = Recipients.of(store.catalog(), destination, envelope, connection, clientId);
+        List<Subscription> targets =
+                Recipients.of(store.catalog(), destination, envelope, connection, clientId);
         boolean waits =
                 envelope.is(JmsField.ROUTE_WHEN_DUE)
                         && !destination.address().isQueue()
@@ -343,7 +345,11 @@ final class Publisher {
         List<RoutedMessage> parts = new ArrayList<>(1);
         for (int from = 0; from == 0 || from < targets.size(); from += COPIES_MAX) {
             var part = targets.subList(from, Math.min(targets.size(), from + COPIES_MAX));
-            parts.add(reserve(new Plan(envelope, message.bytes(), topic, part, List.of()), message, 0));
+            parts.add(
+                    reserve(
+                            new Plan(envelope, message.bytes(), topic, part, List.of()),
+                            message,
+                            0));
         }
         fanOut.commit(parts);
         return targets.size();
@@ -406,9 +412,9 @@ final class Publisher {
         JmsError error = couldFit && terms.blockedMs < timeoutMs ? JmsError.BLOCKED : JmsError.FULL;
         throw error.exception(
                 FullDestination.describe(
-                                target.destination().address(),
-                                target.counters().depth(),
-                                target.counters().bytes()));
+                        target.destination().address(),
+                        target.counters().depth(),
+                        target.counters().bytes()));
     }
 
     private RoutedMessage write(Plan plan, byte[] encoded, List<Long> chunks) {

@@ -56,9 +56,7 @@ final class QueueSets {
                         row.flag()));
     }
 
-    /**
-     * Returns a queue, after subscribing it to the virtual topic that it awaits, if any.
-     */
+    /** Returns a queue, after subscribing it to the virtual topic that it awaits, if any. */
     Subscription subscribedQueue(Caller caller, String name) {
         JmsAddress address = JmsAddress.queue(name);
         caller.require(Permission.SUB, address);
@@ -69,7 +67,8 @@ final class QueueSets {
             ReadRights.require(caller, queue);
             return queue;
         }
-        List<DestinationPattern> sources = ReadRights.permitted(caller, "topic", List.of(topic.text()));
+        List<DestinationPattern> sources =
+                ReadRights.permitted(caller, "topic", List.of(topic.text()));
         catalog.sources().requireRoom(sources);
         Subscription queue = catalog.use(address).queue();
         catalog.sources().attach(queue, sources);

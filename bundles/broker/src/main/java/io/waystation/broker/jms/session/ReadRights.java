@@ -1,12 +1,11 @@
 package io.waystation.broker.jms.session;
 
-import io.waystation.internal.access.JmsNames;
 import io.waystation.broker.jms.policy.StoredRoute;
 import io.waystation.broker.jms.queue.Subscription;
 import io.waystation.broker.jms.request.Caller;
 import io.waystation.internal.access.ClientRights;
+import io.waystation.internal.access.JmsNames;
 import io.waystation.internal.access.Permission;
-import io.waystation.internal.access.Permissions;
 import io.waystation.wire.jms.DestinationPattern;
 import io.waystation.wire.jms.JmsAddress;
 import io.waystation.wire.jms.JmsError;
@@ -23,7 +22,10 @@ import java.util.List;
 final class ReadRights {
     private ReadRights() {}
 
-    /** Throws unless the caller may read a subscription and all topics that feed it without a saved route. */
+    /**
+     * Throws unless the caller may read a subscription and all topics that feed it without a saved
+     * route.
+     */
     static void require(Caller caller, Subscription subscription) {
         JmsAddress address = subscription.destination().address();
         // The topic of a wildcard or composite subscription only gives it a name and settings.

@@ -13,8 +13,8 @@ import java.util.Arrays;
  * A sent message that is stored but not yet visible to consumers. It holds a quota reservation and
  * a payload reference for each subscription that matched when it was sent.
  *
- * @param passesThrough the message's destination if none of its own subscriptions matched, otherwise
- *     null. It serves only that destination's figures, and is not stored
+ * @param passesThrough the message's destination if none of its own subscriptions matched,
+ *     otherwise null. It serves only that destination's figures, and is not stored
  */
 @SuppressWarnings("ArrayRecordComponent") // Open transactions can hold millions of ids.
 record RoutedMessage(

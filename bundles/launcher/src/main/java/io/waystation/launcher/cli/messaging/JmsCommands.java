@@ -27,7 +27,8 @@ import java.util.TreeSet;
 @Command(
         name = "jms",
         description =
-                "Manages JMS queues, topics, policies, routes, subscriptions and in-doubt transactions.",
+                "Manages JMS queues, topics, policies, routes, subscriptions and in-doubt"
+                        + " transactions.",
         subcommands = {
             JmsCommands.List.class,
             JmsDestinationCommands.Show.class,

@@ -1,6 +1,5 @@
 package io.waystation.management.messaging.definitions;
 
-import io.waystation.management.messaging.jms.JmsMessageRoutes;
 import io.waystation.management.Action;
 import io.waystation.management.ActionContext;
 import io.waystation.management.Body;
@@ -21,6 +20,7 @@ import io.waystation.management.messaging.definitions.DefinitionChange.Effect;
 import io.waystation.management.messaging.jms.DestinationKind;
 import io.waystation.management.messaging.jms.JmsCalls;
 import io.waystation.management.messaging.jms.JmsManagement;
+import io.waystation.management.messaging.jms.JmsMessageRoutes;
 import io.waystation.management.messaging.jms.JmsPolicies;
 import io.waystation.management.messaging.retention.TopicRetentionActions;
 import io.waystation.management.security.acl.ClientUsers;

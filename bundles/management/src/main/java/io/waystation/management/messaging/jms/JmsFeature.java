@@ -21,7 +21,12 @@ public final class JmsFeature implements ManagementFeature {
 
     @Override
     public List<Class<?>> endpoints() {
-        return List.of(JmsManagement.class, JmsBrowser.class, JmsApi.class, JmsPolicies.class, JmsMessageRoutes.class);
+        return List.of(
+                JmsManagement.class,
+                JmsBrowser.class,
+                JmsApi.class,
+                JmsPolicies.class,
+                JmsMessageRoutes.class);
     }
 
     @Override

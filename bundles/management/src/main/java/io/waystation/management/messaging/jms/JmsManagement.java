@@ -1,12 +1,12 @@
 package io.waystation.management.messaging.jms;
 
-import io.waystation.internal.access.AccessRules;
 import static io.waystation.management.messaging.jms.JmsCalls.request;
 import static io.waystation.management.messaging.jms.JmsCalls.validName;
 import static io.waystation.management.messaging.jms.JmsCalls.withArguments;
 
 import io.waystation.client.LossConsent;
 import io.waystation.client.UnreadMessages;
+import io.waystation.internal.access.AccessRules;
 import io.waystation.management.Action;
 import io.waystation.management.ActionContext;
 import io.waystation.management.Change;

@@ -69,8 +69,8 @@ public final class QueueMessage {
     }
 
     /**
-     * Returns the queue or topic from which a message was received, or else its destination. The two differ
-     * for a dead letter, and for a message that has followed a route.
+     * Returns the queue or topic from which a message was received, or else its destination. The
+     * two differ for a dead letter, and for a message that has followed a route.
      */
     public QueueAddress location() {
         return location;

@@ -1,9 +1,6 @@
 package io.waystation.webapp.ui.messaging.jms;
 
 import com.vaadin.flow.component.html.Div;
-import com.vaadin.flow.component.html.ListItem;
-import com.vaadin.flow.component.html.Paragraph;
-import com.vaadin.flow.component.html.UnorderedList;
 import com.vaadin.flow.component.textfield.TextField;
 
 import io.waystation.internal.call.DeletedObject;
@@ -18,7 +15,6 @@ import io.waystation.webapp.ui.Links;
 import io.waystation.webapp.ui.messaging.undelete.DeletedDialog;
 
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;

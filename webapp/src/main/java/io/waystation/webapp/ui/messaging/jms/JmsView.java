@@ -1,6 +1,5 @@
 package io.waystation.webapp.ui.messaging.jms;
 
-import io.waystation.management.messaging.jms.JmsMessageRoutes;
 import com.vaadin.flow.component.tabs.TabSheet;
 import com.vaadin.flow.router.Route;
 
@@ -8,6 +7,7 @@ import io.waystation.internal.call.DeletedObject;
 import io.waystation.management.Role;
 import io.waystation.management.messaging.jms.DestinationKind;
 import io.waystation.management.messaging.jms.JmsManagement;
+import io.waystation.management.messaging.jms.JmsMessageRoutes;
 import io.waystation.management.messaging.jms.JmsPolicies;
 import io.waystation.management.service.Operator;
 import io.waystation.webapp.ui.CurrentUser;
@@ -53,7 +53,10 @@ public final class JmsView extends LiveView<Runnable> {
                 JmsPolicies.PUT_JMS_POLICY,
                 "jms-create-policy",
                 () -> new PolicyForm(this).create());
-        action(JmsMessageRoutes.PUT_JMS_ROUTE, "jms-create-route", () -> new RouteForm(this).create());
+        action(
+                JmsMessageRoutes.PUT_JMS_ROUTE,
+                "jms-create-route",
+                () -> new RouteForm(this).create());
         tab(
                 "destinations",
                 new DestinationTable(this),
@@ -65,7 +68,10 @@ public final class JmsView extends LiveView<Runnable> {
                     new PolicyTable(this),
                     operator ->
                             PolicyTable.withDefaults(operator.feature(JmsPolicies.class).list()));
-            tab("routes", new RouteTable(this), operator -> operator.feature(JmsMessageRoutes.class).list());
+            tab(
+                    "routes",
+                    new RouteTable(this),
+                    operator -> operator.feature(JmsMessageRoutes.class).list());
         }
         tab(
                 "subscriptions",
