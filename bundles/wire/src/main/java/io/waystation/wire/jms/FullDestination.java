@@ -12,11 +12,11 @@ import java.util.regex.Pattern;
  */
 public final class FullDestination {
     private static final Pattern TEXT =
-            Pattern.compile("The (?:queue|topic) (.+) is full \\(\\d+ messages, ");
+            Pattern.compile("The (?:send to the )?(?:queue|topic) (.+?) (?:is full \\(\\d|was refused: )");
 
     private FullDestination() {}
 
-    /** Returns the text of the refusal. */
+    /** Returns the text for a destination that has reached its quota. */
     public static String describe(JmsAddress destination, long messages, long bytes) {
         return "The "
                 + destination
@@ -25,6 +25,11 @@ public final class FullDestination {
                 + " messages, "
                 + bytes
                 + " bytes); consume messages or raise its quota";
+    }
+
+    /** Returns the text for a destination that may store no more for another reason. */
+    public static String describe(JmsAddress destination, String reason) {
+        return "The send to the " + destination + " was refused: " + reason;
     }
 
     /** Returns the name of the permanent destination that a refusal calls full, or null. */

@@ -1,5 +1,6 @@
 package io.waystation.broker.jms.queue;
 
+import io.waystation.wire.jms.FullDestination;
 import io.waystation.broker.group.command.Refusal;
 import io.waystation.broker.group.format.TopicSettings;
 import io.waystation.broker.group.state.GroupView;
@@ -33,7 +34,7 @@ public record DestinationStorage(StorageGuard guard, GroupView view) {
             refusal = linked == null ? null : guard.admit(linked, bytes);
         }
         if (refusal != null) {
-            throw JmsError.FULL.exception("The send was refused: " + refusal.text());
+            throw JmsError.FULL.exception(FullDestination.describe(target.destination().address(), refusal.text()));
         }
     }
 
