@@ -55,6 +55,8 @@ final class JmsAuditTest {
                         JmsCommand.LIST_SUBSCRIPTIONS,
                         JmsCommand.LIST_TRANSACTIONS,
                         JmsCommand.LIST_POLICIES,
+                        JmsCommand.LIST_ROUTES,
+                        JmsCommand.CHECK_ROUTE,
                         JmsCommand.PREVIEW_PURGE,
                         JmsCommand.LIST_CONSUMERS,
                         JmsCommand.BROWSE,

@@ -12,7 +12,8 @@ import java.util.regex.Pattern;
  */
 public final class FullDestination {
     private static final Pattern TEXT =
-            Pattern.compile("The (?:send to the )?(?:queue|topic) (.+?) (?:is full \\(\\d|was refused: )");
+            Pattern.compile(
+                    "The (?:send to the )?(?:queue|topic) (.+?) (?:is full \\(\\d|was refused: )");
 
     private FullDestination() {}
 

@@ -1,12 +1,12 @@
 package io.waystation.broker.jms.queue;
 
-import io.waystation.wire.jms.FullDestination;
 import io.waystation.broker.group.command.Refusal;
 import io.waystation.broker.group.format.TopicSettings;
 import io.waystation.broker.group.state.GroupView;
 import io.waystation.broker.group.storage.DeletedHoldings;
 import io.waystation.broker.group.storage.StorageGuard;
 import io.waystation.internal.status.Holding;
+import io.waystation.wire.jms.FullDestination;
 import io.waystation.wire.jms.JmsAddress;
 import io.waystation.wire.jms.JmsError;
 
@@ -34,7 +34,8 @@ public record DestinationStorage(StorageGuard guard, GroupView view) {
             refusal = linked == null ? null : guard.admit(linked, bytes);
         }
         if (refusal != null) {
-            throw JmsError.FULL.exception(FullDestination.describe(target.destination().address(), refusal.text()));
+            throw JmsError.FULL.exception(
+                    FullDestination.describe(target.destination().address(), refusal.text()));
         }
     }
 
