@@ -26,7 +26,7 @@ public final class PolicyRules {
      */
     public static Map<JmsSetting, Object> parse(String pattern, Map<String, ?> settings) {
         try {
-            checkPattern(pattern);
+            checkPattern(PolicyPattern.parse(pattern).names().text());
             Map<JmsSetting, Object> values = new EnumMap<>(JmsSetting.class);
             settings.forEach((key, value) -> values.put(setting(key), setting(key).parse(value)));
             checkConsistent(pattern, values);
@@ -42,14 +42,14 @@ public final class PolicyRules {
     }
 
     /** Shortens an operator's text to a line that an error message can quote. */
-    private static String printable(String text) {
+    static String printable(String text) {
         String line = text.replaceAll("\\p{Cc}", "?");
         return line.length() > 255 ? line.substring(0, 255) + "..." : line;
     }
 
     /** Also refuses a pattern such as {@code ORDERS*}, which would silently match nothing. */
-    private static void checkPattern(String pattern) {
-        for (String segment : PolicyPattern.parse(pattern).names().segments()) {
+    static void checkPattern(String pattern) {
+        for (String segment : DestinationPattern.parse(pattern).segments()) {
             if (segment.length() > 1 && (segment.contains("*") || segment.contains(">"))) {
                 throw invalid(
                         CodedMessage.of(

@@ -6,6 +6,7 @@ import io.waystation.broker.group.state.GroupView;
 import io.waystation.broker.group.storage.DeletedHoldings;
 import io.waystation.broker.group.storage.StorageGuard;
 import io.waystation.internal.status.Holding;
+import io.waystation.wire.jms.FullDestination;
 import io.waystation.wire.jms.JmsAddress;
 import io.waystation.wire.jms.JmsError;
 
@@ -33,7 +34,8 @@ public record DestinationStorage(StorageGuard guard, GroupView view) {
             refusal = linked == null ? null : guard.admit(linked, bytes);
         }
         if (refusal != null) {
-            throw JmsError.FULL.exception("The send was refused: " + refusal.text());
+            throw JmsError.FULL.exception(
+                    FullDestination.describe(target.destination().address(), refusal.text()));
         }
     }
 

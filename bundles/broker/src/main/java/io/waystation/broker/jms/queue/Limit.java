@@ -5,6 +5,7 @@ import io.waystation.spi.alarm.ReplicaAlarms;
 import io.waystation.wire.jms.JmsError;
 import io.waystation.wire.jms.JmsProtocol;
 import io.waystation.wire.jms.PolicyRules;
+import io.waystation.wire.jms.RouteRules;
 
 /** Limits on the number of JMS objects, which bound the master's memory use. */
 public enum Limit {
@@ -23,6 +24,8 @@ public enum Limit {
     UPLOADS(256, "unfinished large messages per connection"),
     BRANCHES(JmsProtocol.LIST_SIZE_MAX, "unfinished XA branches"),
     TRANSACTION_SIZE(JmsProtocol.TRANSACTION_SIZE_MAX, "messages per transaction or request"),
+    MESSAGE_COPIES(20_000, "copies of one message for queues and subscriptions"),
+    ROUTES(RouteRules.ROUTES_MAX, "JMS routes"),
     DELIVERIES(250_000, "unacknowledged JMS messages"),
     PAUSED(250_000, "JMS messages in a redelivery pause"),
     POLICIES(PolicyRules.POLICIES_MAX, "JMS policies"),

@@ -20,6 +20,7 @@ import io.waystation.management.messaging.definitions.DefinitionChange.Effect;
 import io.waystation.management.messaging.jms.DestinationKind;
 import io.waystation.management.messaging.jms.JmsCalls;
 import io.waystation.management.messaging.jms.JmsManagement;
+import io.waystation.management.messaging.jms.JmsMessageRoutes;
 import io.waystation.management.messaging.jms.JmsPolicies;
 import io.waystation.management.messaging.retention.TopicRetentionActions;
 import io.waystation.management.security.acl.ClientUsers;
@@ -60,6 +61,7 @@ public final class Definitions {
             ConsumerGroups groups,
             JmsManagement jms,
             JmsPolicies jmsPolicies,
+            JmsMessageRoutes jmsRoutes,
             Quotas quotas,
             ClientUsers clientUsers) {}
 
@@ -233,6 +235,7 @@ public final class Definitions {
         sections.put(
                 "jmsTopics",
                 () -> new DestinationSection(DestinationKind.TOPIC, jms, isJmsInUse(), links));
+        sections.put("jmsRoutes", () -> new RouteSection(owners.jmsRoutes(), jms, isJmsInUse()));
         sections.put("quotas", () -> new QuotaSection(owners.quotas()));
         sections.put("permissions", () -> new PermissionSection(owners.clientUsers()));
         return sections;

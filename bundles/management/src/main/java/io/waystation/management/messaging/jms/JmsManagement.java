@@ -6,6 +6,7 @@ import static io.waystation.management.messaging.jms.JmsCalls.withArguments;
 
 import io.waystation.client.LossConsent;
 import io.waystation.client.UnreadMessages;
+import io.waystation.internal.access.AccessRules;
 import io.waystation.management.Action;
 import io.waystation.management.ActionContext;
 import io.waystation.management.Change;
@@ -210,9 +211,13 @@ public final class JmsManagement {
         }
     }
 
-    /** Returns whether the setting {@code JMS_LINK_ROLE} lets this user create links. */
+    /** Returns whether the setting {@code JMS_LINK_ROLE} lets this user create links and routes. */
     public boolean mayLink() {
         return links.mayLink().getAsBoolean();
+    }
+
+    AccessRules clientRules() {
+        return links.clients().get();
     }
 
     /** Lets a user who may not create links repeat an existing one, as a setup script does. */

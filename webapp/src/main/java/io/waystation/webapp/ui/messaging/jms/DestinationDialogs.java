@@ -1,9 +1,6 @@
 package io.waystation.webapp.ui.messaging.jms;
 
 import com.vaadin.flow.component.html.Div;
-import com.vaadin.flow.component.html.ListItem;
-import com.vaadin.flow.component.html.Paragraph;
-import com.vaadin.flow.component.html.UnorderedList;
 import com.vaadin.flow.component.textfield.TextField;
 
 import io.waystation.internal.call.DeletedObject;
@@ -18,7 +15,6 @@ import io.waystation.webapp.ui.Links;
 import io.waystation.webapp.ui.messaging.undelete.DeletedDialog;
 
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
@@ -100,25 +96,12 @@ record DestinationDialogs(ConsoleView view) {
     }
 
     private Div preview(LinkAccess access) {
-        Paragraph open = new Paragraph(view.getTranslation("jms.link.open"));
-        open.setVisible(!access.accessControl());
-        Div preview =
-                new Div(
-                        new Paragraph(view.getTranslation("jms.link.help")),
-                        open,
-                        new UnorderedList(
-                                gain("jms.link.sendToTopic", access.sendToTopic()),
-                                gain("jms.link.readTopic", access.readTopic()),
-                                gain("jms.link.sendToDestination", access.sendToDestination()),
-                                gain("jms.link.readDestination", access.readDestination())));
-        preview.setId("preview");
-        return preview;
-    }
-
-    private ListItem gain(String key, List<String> users) {
-        String names =
-                users.isEmpty() ? view.getTranslation("jms.link.nobody") : String.join(", ", users);
-        return new ListItem(view.getTranslation(key, names));
+        return new AccessPreview(view, "jms.link.help", access.accessControl())
+                .gain("jms.link.sendToTopic", access.sendToTopic())
+                .gain("jms.link.readTopic", access.readTopic())
+                .gain("jms.link.sendToDestination", access.sendToDestination())
+                .gain("jms.link.readDestination", access.readDestination())
+                .content();
     }
 
     private static Map<String, Object> read(Map<String, Supplier<Object>> fields) {

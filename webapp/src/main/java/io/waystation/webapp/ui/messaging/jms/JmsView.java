@@ -7,6 +7,7 @@ import io.waystation.internal.call.DeletedObject;
 import io.waystation.management.Role;
 import io.waystation.management.messaging.jms.DestinationKind;
 import io.waystation.management.messaging.jms.JmsManagement;
+import io.waystation.management.messaging.jms.JmsMessageRoutes;
 import io.waystation.management.messaging.jms.JmsPolicies;
 import io.waystation.management.service.Operator;
 import io.waystation.webapp.ui.CurrentUser;
@@ -19,7 +20,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 
 /**
- * Shows the JMS destinations, policies, subscriptions, in-doubt XA transactions and client
+ * Shows the JMS destinations, policies, routes, subscriptions, in-doubt XA transactions and client
  * libraries, one tab each.
  */
 @Route(value = "jms", layout = MainLayout.class)
@@ -52,6 +53,10 @@ public final class JmsView extends LiveView<Runnable> {
                 JmsPolicies.PUT_JMS_POLICY,
                 "jms-create-policy",
                 () -> new PolicyForm(this).create());
+        action(
+                JmsMessageRoutes.PUT_JMS_ROUTE,
+                "jms-create-route",
+                () -> new RouteForm(this).create());
         tab(
                 "destinations",
                 new DestinationTable(this),
@@ -63,6 +68,10 @@ public final class JmsView extends LiveView<Runnable> {
                     new PolicyTable(this),
                     operator ->
                             PolicyTable.withDefaults(operator.feature(JmsPolicies.class).list()));
+            tab(
+                    "routes",
+                    new RouteTable(this),
+                    operator -> operator.feature(JmsMessageRoutes.class).list());
         }
         tab(
                 "subscriptions",
