@@ -12,6 +12,9 @@ import io.waystation.management.cluster.plugin.rollout.OptionalPlugins;
 import io.waystation.management.messaging.definitions.DefinitionChange;
 import io.waystation.management.messaging.definitions.DefinitionChange.Effect;
 import io.waystation.management.messaging.definitions.Definitions;
+import io.waystation.management.messaging.jms.JmsMessageRoute;
+import io.waystation.management.messaging.jms.JmsMessageRoutes;
+import io.waystation.management.messaging.jms.RouteAccess;
 import io.waystation.management.security.acl.AccessControl;
 import io.waystation.management.security.acl.ClientUser;
 import io.waystation.management.security.acl.ClientUsers;
@@ -21,10 +24,13 @@ import io.waystation.spi.text.Text;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
 
 /**
@@ -45,13 +51,16 @@ public final class ActiveMqImports {
     private final ActionContext context;
     private final Definitions definitions;
     private final ClientUsers users;
+    private final JmsMessageRoutes routes;
     private final OptionalPlugins plugins;
 
     public ActiveMqImports(
             ActionContext context,
             Definitions definitions,
             ClientUsers users,
+            JmsMessageRoutes routes,
             OptionalPlugins plugins) {
+        this.routes = routes;
         this.context = context;
         this.definitions = definitions;
         this.users = users;
@@ -86,8 +95,18 @@ public final class ActiveMqImports {
         List<ClientUser> existing = users.list();
         Installation source = Installation.read(decode(files), existing);
         byte[] file = source.definitions().getBytes(StandardCharsets.UTF_8);
-        List<Text> notes = describe(definitions.apply(file, true));
+        List<DefinitionChange> changes = definitions.apply(file, true);
+        List<Text> notes = describe(changes);
         List<Text> risks = new ArrayList<>(source.risks());
+        Set<String> gainers = gainers(source, changes, existing);
+        if (!gainers.isEmpty()) {
+            risks.add(
+                    Text.of(
+                            "ACTIVEMQ_ROUTE_ACCESS",
+                            "The routes give these existing client users access to further"
+                                    + " destinations: {0}",
+                            String.join(", ", gainers)));
+        }
         AccessControl control = users.accessControl();
         boolean needsControl = source.isRestricted() && !control.on();
         boolean turnsOn = needsControl && !control.chosen() && !source.users().isEmpty();
@@ -123,6 +142,28 @@ public final class ActiveMqImports {
             source.plugins().forEach(plugins::install);
         }
         return new Assessment(source.items(), notes, obstacles, source.definitions());
+    }
+
+    /** Returns the users who do not come from ActiveMQ, but gain access through its routes. */
+    private Set<String> gainers(
+            Installation source, List<DefinitionChange> changes, List<ClientUser> existing) {
+        Set<String> others = new HashSet<>();
+        existing.forEach(user -> others.add(user.accessKey()));
+        source.users().forEach(imported -> others.remove(imported.user().accessKey()));
+        Set<String> changed =
+                changes.stream().map(DefinitionChange::name).collect(Collectors.toSet());
+        Set<String> gainers = new TreeSet<>();
+        for (JmsMessageRoute each : source.routes()) {
+            if (!others.isEmpty() && changed.contains(each.name())) {
+                RouteAccess access =
+                        routes.preview(
+                                each.name(), each.from(), each.to(), each.mode(), each.selector());
+                gainers.addAll(access.sendToTargets());
+                gainers.addAll(access.readSource());
+            }
+        }
+        gainers.retainAll(others);
+        return gainers;
     }
 
     private void addUsers(List<NewClientUser> imported, List<ClientUser> existing) {

@@ -1,6 +1,7 @@
 package io.waystation.bridge.activemq;
 
 import io.waystation.management.messaging.definitions.Definitions;
+import io.waystation.management.messaging.jms.JmsMessageRoute;
 import io.waystation.management.security.acl.ClientUser;
 import io.waystation.management.security.acl.NewClientUser;
 import io.waystation.spi.text.Text;
@@ -23,6 +24,7 @@ record Installation(
         String definitions,
         List<NewClientUser> users,
         boolean isRestricted,
+        List<JmsMessageRoute> routes,
         List<String> plugins,
         List<Assessment.Item> items,
         List<Text> risks) {
@@ -41,6 +43,7 @@ record Installation(
         Element broker = spring.broker();
         PolicyEntries policies = new PolicyEntries(broker, report);
         Set<Target> declared = destinations(broker, report);
+        List<JmsMessageRoute> routes = new VirtualDestinations(broker, report).routes();
         Connectors connectors = new Connectors(broker, report);
         Map<String, ClientUser> byName =
                 existing.stream().collect(Collectors.toMap(ClientUser::accessKey, user -> user));
@@ -55,12 +58,14 @@ record Installation(
         sections.put("jmsPolicies", policies.definitions());
         sections.put("jmsQueues", named(declared, true));
         sections.put("jmsTopics", named(declared, false));
+        sections.put("jmsRoutes", routes.stream().map(Installation::route).toList());
         sections.put(
                 "permissions", security.users().stream().map(Installation::permissions).toList());
         return new Installation(
                 Definitions.format(sections),
                 security.users(),
                 security.isRestricted(),
+                routes,
                 connectors.plugins(),
                 report.items(files.main()),
                 report.risks());
@@ -89,6 +94,18 @@ record Installation(
                 .filter(target -> target.isQueue() == isQueue)
                 .map(target -> Map.<String, Object>of("name", target.names().text()))
                 .toList();
+    }
+
+    private static Map<String, Object> route(JmsMessageRoute route) {
+        Map<String, Object> entry = new LinkedHashMap<>();
+        entry.put("name", route.name());
+        entry.put("from", route.from());
+        entry.put("to", route.to());
+        entry.put("mode", route.mode());
+        if (!route.selector().isEmpty()) {
+            entry.put("selector", route.selector());
+        }
+        return entry;
     }
 
     private static Map<String, Object> permissions(NewClientUser imported) {

@@ -47,8 +47,16 @@ final class ActiveMqImportTest {
             assertTrue(refusal.contains("admin right"), refusal);
             assertEquals(0, admin.get("/client-users").size());
 
+            admin.post("/client-users", Map.of("accessKey", "other", "queues", Map.of(">", "SUB")));
+            refusal =
+                    assertThrows(NodeApi.Refused.class, () -> post(admin, Samples.shop()))
+                            .getMessage();
+            assertTrue(refusal.contains("further destinations: other"), refusal);
+            admin.delete("/client-users/other");
+
             String report = migrate(node, files, "--force");
             assertTrue(report.contains("turns access control on"), report);
+            assertTrue(admin.get("/jms/routes").toString().contains("activemq.VirtualTopic.>"));
             assertTrue(admin.get("/access-control").path("on").asBoolean());
             assertEquals(
                     List.of("billing", "intern", "shop"),

@@ -33,6 +33,7 @@ final class InstallationTest {
                         "4 TAKEN_OVER",
                         "7 TAKEN_OVER ACTIVEMQ_DEFAULTS",
                         "7 DIFFERENT ACTIVEMQ_DEAD_LETTERS",
+                        "7 TAKEN_OVER ACTIVEMQ_ROUTES",
                         "7 DIFFERENT ACTIVEMQ_NOT_NEEDED",
                         "10 TAKEN_OVER",
                         "11 TAKEN_OVER",

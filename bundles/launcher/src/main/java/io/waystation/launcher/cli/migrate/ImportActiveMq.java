@@ -24,8 +24,8 @@ import java.util.Map;
 @Command(
         name = "activemq",
         description = {
-            "Imports the users, permissions, destinations and policies of ActiveMQ Classic, and"
-                    + " installs its protocols.",
+            "Imports the users, permissions, destinations, policies and routes of ActiveMQ Classic,"
+                    + " and installs its protocols.",
             "Reports each element as taken over, different or unsupported. Reads only the given"
                     + " files, and can be repeated. Requires --user."
         })
