@@ -56,8 +56,8 @@ final class RouteRequests {
             throw JmsError.UNSUPPORTED.exception(
                     CodedMessage.of(
                             "JMS_ROUTE_LEVEL",
-                            "Routes need feature level 7; finalize the upgrade of every site"
-                                    + " first"));
+                            "A route requires feature level 7 at every site. Upgrade all nodes,"
+                                    + " then run 'waystation cluster finalize-upgrade'"));
         }
         return Selector.of(
                 new JmsFields().with(JmsField.SELECTOR, route.selector()), catalog.gate());

@@ -9,8 +9,8 @@ import java.util.List;
  * {@code queue://ORDERS.>} or {@code topic://PRICES}. Immutable.
  */
 public final class AddressPattern {
-    private static final String QUEUE = "queue://";
-    private static final String TOPIC = "topic://";
+    private static final String QUEUE = PolicyPattern.QUEUES;
+    private static final String TOPIC = PolicyPattern.TOPICS;
 
     private final JmsAddress address;
     private final DestinationPattern names;
