@@ -118,7 +118,7 @@ final class QueueClient extends ChannelDuplexHandler {
     public void userEventTriggered(ChannelHandlerContext from, Object event) {
         switch (event) {
             case ChannelInputShutdownEvent _ -> endStream();
-            case ChannelOutputShutdownEvent _ -> onReset();
+            case ChannelOutputShutdownEvent _ when !isLingering -> onReset();
             default -> from.fireUserEventTriggered(event);
         }
     }
@@ -148,8 +148,9 @@ final class QueueClient extends ChannelDuplexHandler {
         } else if (queues == null || !queues.isLeaving() || pluginReason == CloseReason.STOP) {
             closer.count(pluginReason);
         }
-        if (reader.settlesOnWrite() && queues != null && queues.isClosed()) {
+        if (reader.settlesOnWrite() && queues != null) {
             from.channel().closeFuture().addListener(_ -> promise.trySuccess());
+            queues.abandon();
             linger((NioSocketChannel) from.channel());
         } else {
             from.close(promise);

@@ -40,8 +40,8 @@ public interface FrameReader {
 
     /**
      * Keeps the socket's send buffer small, for a plugin that acknowledges messages by writing
-     * them. The messages in that buffer are no longer stored. Once the plugin has closed its queue
-     * connection, closing the channel therefore ends only the output, until the client has left.
+     * them. The messages in that buffer are no longer stored. Closing the channel therefore ends
+     * only its output, until the client has left.
      */
     void limitSendBuffer();
 }

@@ -328,9 +328,9 @@ class StompTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"false", "true"})
-    void aSlowReaderGetsItsSettledMessagesAndTheReceiptOfItsDisconnect(boolean sendsHeartbeats)
-            throws IOException {
+    @CsvSource({"DISCONNECT, RECEIPT, false", "DISCONNECT, RECEIPT, true", "BOGUS, ERROR, true"})
+    void aSlowReaderGetsItsSettledMessagesAndTheLastFrame(
+            String request, String response, boolean sendsHeartbeats) throws IOException {
         String[] bodies =
                 IntStream.range(0, 100).mapToObj(i -> i + "x".repeat(4_000)).toArray(String[]::new);
         producer.send(queue, bodies);
@@ -342,7 +342,7 @@ class StompTest {
         reader.write("SUBSCRIBE", "", "id:s", "ack:auto", toQueue);
         reader.expectMessage(bodies[0]);
 
-        reader.write("DISCONNECT", "", "receipt:r");
+        reader.write(request, "", "receipt:r");
         int count = 1;
         StompClient.Frame frame = reader.read();
         while (frame.command().equals("MESSAGE")) {
@@ -354,7 +354,7 @@ class StompTest {
             frame = reader.read();
         }
 
-        assertEquals("RECEIPT", frame.command());
+        assertEquals(response, frame.command());
         assertThrows(EOFException.class, reader::read);
         expectInQueue(Arrays.copyOfRange(bodies, count, bodies.length));
     }
