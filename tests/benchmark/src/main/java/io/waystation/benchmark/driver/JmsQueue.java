@@ -191,6 +191,8 @@ final class JmsQueue {
         for (int i = 0; i < count; i++) {
             receiveOne(consumer);
         }
+        // RabbitMQ can drop the last acknowledgements of a link that ends with its connection.
+        consumer.close();
         disconnect();
         return Outcome.since(startNs, count);
     }

@@ -41,6 +41,8 @@ final class RocketMqServers implements Servers {
         List<String> settings =
                 new ArrayList<>(
                         layout.hasAccessControl ? MigrationSource.policySettings() : List.of());
+        // On a slow machine, pipelined sends exceed the default of 200 ms, and would be refused.
+        settings.add("waitTimeMillsInSendQueue=3000");
         layout.settings.forEach((key, value) -> settings.add(key + "=" + value));
         List<String> flags = new ArrayList<>(layout.jvmFlags);
         if (layout.hasTls) {
