@@ -63,7 +63,7 @@ public final class BrokerLink {
         void onTick();
     }
 
-    private static final long SOON_NS = TimeUnit.MILLISECONDS.toNanos(10);
+    private static final long SOON_NS = TimeUnit.MILLISECONDS.toNanos(50);
 
     private final String id = UUID.randomUUID().toString();
     private final AtomicLong numbers = new AtomicLong();

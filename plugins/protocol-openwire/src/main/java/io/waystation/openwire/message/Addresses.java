@@ -25,11 +25,13 @@ public final class Addresses {
      * Returns the one address of a consumer or a reply, whose name may list several of one kind.
      */
     public static QueueAddress of(@Nullable ActiveMQDestination destination) {
+        List<QueueAddress> parts = targetsOf(destination);
+        if (parts.size() == 1) {
+            return parts.getFirst();
+        }
         // The client may list the parts in any order, but a durable subscription needs one name.
         List<QueueAddress> sorted =
-                targetsOf(destination).stream()
-                        .sorted(Comparator.comparing(QueueAddress::name))
-                        .toList();
+                parts.stream().sorted(Comparator.comparing(QueueAddress::name)).toList();
         return new DestinationName(sorted, Map.of()).address();
     }
 

@@ -39,7 +39,8 @@ public final class Messages {
     /** The ids that ActiveMQ's client, Waystation's client and the node give to single messages. */
     private static final Pattern GENERATED_ID =
             Pattern.compile(
-                    "ID:(?!ID:)(?:.+(?::[0-9]+){4}|[0-9a-f]{8}(?:-[0-9a-f]{4}){4}[0-9a-f]{8}(?::[0-9]+)?)");
+                    "ID:[0-9a-f]{8}(?:-[0-9a-f]{4}){4}[0-9a-f]{8}(?::[0-9]+)?"
+                            + "|ID:(?!ID:).+:[0-9]++:[0-9]++:[0-9]++:[0-9]++");
 
     private Messages() {}
 

@@ -21,23 +21,27 @@ import static io.waystation.wire.jms.JmsField.STREAM;
 import static io.waystation.wire.jms.JmsField.UNAWAITED;
 import static io.waystation.wire.jms.JmsOperation.ACKNOWLEDGE;
 import static io.waystation.wire.jms.JmsOperation.CREATE_DESTINATION;
+import static io.waystation.wire.jms.JmsOperation.DISCONNECT;
 import static io.waystation.wire.jms.JmsOperation.HEARTBEAT;
 import static io.waystation.wire.jms.JmsOperation.SEND;
 import static io.waystation.wire.jms.JmsOperation.SET_CLIENT_ID;
 import static io.waystation.wire.jms.JmsProtocol.UNCONFIRMED_SENDS_MAX;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.waystation.broker.jms.request.Caller;
+import io.waystation.broker.jms.store.Table;
 import io.waystation.internal.access.ClientRights;
 import io.waystation.internal.access.Permissions;
 import io.waystation.wire.WireException;
 import io.waystation.wire.jms.JmsAddress;
 import io.waystation.wire.jms.JmsError;
 import io.waystation.wire.jms.JmsFields;
+import io.waystation.wire.jms.JmsProtocol;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -218,6 +222,45 @@ final class JmsWithoutWaitingTest {
         other.call(CREATE_DESTINATION, fields(DESTINATION, QUEUE));
 
         assertEquals(commits, node.committed.lastIndex());
+    }
+
+    @Test
+    void aConnectionForEachSendTakesTwoCommits() {
+        other.call(CREATE_DESTINATION, fields(DESTINATION, QUEUE));
+        ModelClient sender = node.connect();
+        sender.call(SEND, numbered(QUEUE, 0, 1));
+        long commits = node.committed.lastIndex();
+
+        sender.call(DISCONNECT, new JmsFields());
+        node.connect().call(SEND, numbered(QUEUE, 1, 2));
+
+        assertEquals(commits + 2, node.committed.lastIndex());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aCloseThatDidNotWaitLeavesNoConnectionBehind(boolean crashes) {
+        other.call(SEND, numbered(QUEUE, 0, 1));
+        other.call(DISCONNECT, new JmsFields());
+        other.kill();
+        if (crashes) {
+            node.crash();
+        }
+
+        node.advanceTime(crashes ? 2 * JmsProtocol.FAILOVER_GRACE_MS : 500);
+
+        assertFalse(node.hasRows(Table.CONNECTION));
+        assertEquals(1L, node.connect().attribute(QUEUE, "depth"));
+    }
+
+    @Test
+    void aClosedConnectionsClientIdIsFreeEvenAfterACrash() {
+        other.call(SET_CLIENT_ID, fields(CLIENT_ID, "billing"));
+        other.call(DISCONNECT, new JmsFields());
+        other.kill();
+        node.crash();
+
+        assertDoesNotThrow(() -> node.connect().call(SET_CLIENT_ID, fields(CLIENT_ID, "billing")));
     }
 
     /** The producer always has as many unconfirmed sends as its credit allows. */

@@ -44,6 +44,9 @@ public final class ClientConnection {
     /** An upper bound of the sequence numbers of the requests that failed or never arrived. */
     long lastFailure;
 
+    /** Whether tokens must also be sought in the overflow rows, which costs a read from LMDB. */
+    boolean hasDisplacedTokens;
+
     /** The user who last opened a consumer or granted credit; empty if access control was off. */
     String latestUser;
 
@@ -78,6 +81,16 @@ public final class ClientConnection {
         this.id = id;
         this.user = user;
         latestUser = user;
+    }
+
+    /** Returns whether it has no client id, and nothing that belongs to a session. */
+    boolean holdsNothing() {
+        return clientId.isEmpty()
+                && consumers.isEmpty()
+                && queueSets.isEmpty()
+                && deliveries.isEmpty()
+                && transactions.isEmpty()
+                && uploads.isEmpty();
     }
 
     static ClientConnection read(Row row) {

@@ -17,6 +17,7 @@ import io.waystation.wire.jms.JmsProtocol;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -47,6 +48,10 @@ final class Connections {
     private final Map<String, ClientConnection> byId = new LinkedHashMap<>();
     private final Map<String, ClientConnection> byClientId = new HashMap<>();
     private final Map<ClientLink, ClientConnection> byLink = new HashMap<>();
+
+    /** The closed connections whose rows have not been deleted yet. */
+    private final List<ClientConnection> closed = new ArrayList<>();
+
     private long nextForgetMs;
 
     /** Until when gateways may resume undisturbed; null before the first client has connected. */
@@ -101,6 +106,7 @@ final class Connections {
         if (byLink.containsKey(link)) {
             throw JmsError.ILLEGAL_STATE.exception("The socket already has a connection");
         }
+        deleteClosed();
         if (gatewaysDueNs == null) {
             gatewaysDueNs = deadlineNs(JmsProtocol.RECONNECT_GRACE_MS);
         }
@@ -223,10 +229,27 @@ final class Connections {
                 && clock.monotonicNs() - gatewaysDueNs >= 0;
     }
 
+    /**
+     * Closes a connection. If it holds nothing that another could want, its rows are deleted with a
+     * later commit. A failover before that only lets it time out.
+     */
     void disconnect(ClientConnection connection) {
         byLink.remove(connection.link);
-        end(connection, false);
-        outcomes.forget(connection.number);
+        closed.add(connection);
+        if (connection.holdsNothing()) {
+            resources.deleteTemporaries(connection);
+            byId.remove(connection.id);
+        } else {
+            deleteClosed();
+        }
+    }
+
+    private void deleteClosed() {
+        for (ClientConnection connection : closed) {
+            end(connection, false);
+            outcomes.forget(connection.number);
+        }
+        closed.clear();
     }
 
     /**
@@ -234,6 +257,7 @@ final class Connections {
      * not finish.
      */
     void expire() {
+        deleteClosed();
         long nowNs = clock.monotonicNs();
         for (ClientConnection connection : List.copyOf(byId.values())) {
             if (connection.isDisconnected() && byLink.remove(connection.link) != null) {

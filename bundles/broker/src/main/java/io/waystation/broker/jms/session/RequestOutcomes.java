@@ -33,6 +33,7 @@ final class RequestOutcomes {
         Row row = rows.get(Table.SEQUENCE.key(connection.number));
         connection.lastSequence = row == null ? 0 : row.number();
         connection.lastFailure = connection.lastSequence;
+        connection.hasDisplacedTokens = StreamTokens.hasDisplaced(rows, connection.number);
     }
 
     /** Runs a request unless it has run before, and returns or throws as it did the first time. */
@@ -109,8 +110,12 @@ final class RequestOutcomes {
         if (!isReplayed(connection, request)) {
             action.run();
             if (request.has(JmsField.TOKEN)) {
-                StreamTokens.add(
-                        rows, connection.number, streamOf(request), request.get(JmsField.TOKEN));
+                connection.hasDisplacedTokens |=
+                        StreamTokens.add(
+                                rows,
+                                connection.number,
+                                streamOf(request),
+                                request.get(JmsField.TOKEN));
             }
         }
     }
@@ -128,7 +133,10 @@ final class RequestOutcomes {
                             + JmsProtocol.NAME_CHARS_MAX
                             + " characters");
         }
-        return StreamTokens.isKnown(rows, connection.number, streamOf(request), token);
+        long stream = streamOf(request);
+        return StreamTokens.isRecent(rows, connection.number, stream, token)
+                || (connection.hasDisplacedTokens
+                        && StreamTokens.isDisplaced(rows, connection.number, stream, token));
     }
 
     private static long streamOf(JmsFields request) {

@@ -56,30 +56,44 @@ public record StreamTokens(String last, List<Run> runs) {
         }
     }
 
-    /** Returns whether a stream is known to have had a token. */
-    public static boolean isKnown(Rows rows, long connection, long stream, String token) {
+    /** Returns whether a stream's own row has a token. */
+    public static boolean isRecent(Rows rows, long connection, long stream, String token) {
+        return read(rows.get(Table.STREAM_TOKEN.key(connection, stream))).contains(token);
+    }
+
+    /** Returns whether a token is in a run that its stream has displaced. */
+    public static boolean isDisplaced(Rows rows, long connection, long stream, String token) {
         Run asked = Run.of(token);
         Run displaced = asked == null ? null : asked.displacedFrom(stream);
-        return read(rows.get(Table.STREAM_TOKEN.key(connection, stream))).contains(token)
-                || (displaced != null
-                        && read(rows.get(displaced.overflowKey(connection))).has(displaced));
+        return displaced != null
+                && read(rows.get(displaced.overflowKey(connection))).has(displaced);
+    }
+
+    /** Returns whether any stream of a connection has displaced a run. */
+    public static boolean hasDisplaced(Rows rows, long connection) {
+        byte[] firstOverflow = Table.STREAM_TOKEN.key(connection, JmsProtocol.STREAMS_MAX);
+        return !rows.scan(Table.STREAM_TOKEN.key(connection), firstOverflow, 1).isEmpty();
     }
 
     /**
      * Stores a stream's token. A run that it displaces moves to one of several further rows, so
      * that a stream can have many prefixes although each send writes little.
+     *
+     * @return whether a run was displaced
      */
-    public static void add(Rows rows, long connection, long stream, String token) {
+    public static boolean add(Rows rows, long connection, long stream, String token) {
         byte[] key = Table.STREAM_TOKEN.key(connection, stream);
         StreamTokens before = read(rows.get(key));
         StreamTokens after = before.with(token);
         rows.put(key, after.toRow());
         Run oldest = before.runs.size() < RUNS_MAX ? null : before.runs.getFirst();
-        if (oldest != null && !after.has(oldest)) {
-            Run displaced = oldest.displacedFrom(stream);
-            byte[] overflow = displaced.overflowKey(connection);
-            rows.put(overflow, read(rows.get(overflow)).with("", displaced).toRow());
+        if (oldest == null || after.has(oldest)) {
+            return false;
         }
+        Run displaced = oldest.displacedFrom(stream);
+        byte[] overflow = displaced.overflowKey(connection);
+        rows.put(overflow, read(rows.get(overflow)).with("", displaced).toRow());
+        return true;
     }
 
     /** Reads a row, which is null before a stream's first token. */
