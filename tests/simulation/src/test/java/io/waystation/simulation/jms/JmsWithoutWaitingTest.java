@@ -169,6 +169,24 @@ final class JmsWithoutWaitingTest {
     }
 
     @Test
+    void theIdsThatArriveJustBeforeAConnectionIsReleasedCount() {
+        other.call(SEND, numbered(QUEUE, 0, 2));
+        ModelClient client = node.connect();
+        client.call(SET_CLIENT_ID, fields(CLIENT_ID, "billing"));
+        List<JmsFields> held = client.receive(client.open(QUEUE), 2);
+        ModelAcknowledgements socket = secondSocket(client, 1);
+        socket.write(ids(held.subList(0, 1)));
+        client.kill();
+        socket.end();
+
+        // The master reads the socket only every 50 ms.
+        node.advanceTime(2);
+        other.call(SET_CLIENT_ID, fields(CLIENT_ID, "billing"));
+
+        assertEquals(List.of("1"), other.drain(other.open(QUEUE), QUEUE));
+    }
+
+    @Test
     void heartbeatsConfirmTheIdsWhileTheSocketIsOpen() {
         other.call(HEARTBEAT, new JmsFields());
         ModelAcknowledgements socket = secondSocket(other, 1);
