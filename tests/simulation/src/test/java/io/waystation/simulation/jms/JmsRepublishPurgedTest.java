@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -34,6 +35,9 @@ final class JmsRepublishPurgedTest {
 
     @TempDir private Path directory;
 
+    /**
+     * Never rewrite the fixture after a release. {@code -Djms.purgeFixture=FILE} writes a new one.
+     */
     @Test
     void aTailAndAStoreShowWhatIsStillPurged() throws IOException {
         for (String body : List.of("undone", "permanent", "expired", "undoable", "waiting")) {
@@ -56,6 +60,12 @@ final class JmsRepublishPurgedTest {
                         "waiting");
         assertEquals(expected, states(Quarantined.tail(node, directory.resolve("tail"))));
         assertEquals(expected, states(Quarantined.store(node, 0, directory.resolve("groups"))));
+
+        if (System.getProperty("jms.purgeFixture") != null) {
+            Files.write(Path.of(System.getProperty("jms.purgeFixture")), node.encodedLog());
+        }
+        JmsNode stored = LogFixtures.restore(LogFixtures.read("purges-7.base64"));
+        assertEquals(expected, states(Quarantined.tail(stored, directory.resolve("fixture"))));
     }
 
     @Test
