@@ -3,6 +3,8 @@ package io.waystation.console;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 
+import com.fasterxml.jackson.databind.JsonNode;
+
 import io.waystation.client.ClientOptions;
 import io.waystation.client.Message;
 import io.waystation.client.Producer;
@@ -52,6 +54,7 @@ final class MessageWorkConsoleTest {
                         .createContext(JMSContext.SESSION_TRANSACTED)) {
             browseAndRetry(jms);
             retryIntoTopic(jms);
+            cancelScheduled(jms);
         }
         purgeQueue();
         resend();
@@ -110,6 +113,48 @@ final class MessageWorkConsoleTest {
                 node.run("jms", "retry-dead-letters", "NEWS", "--topic")
                         .findValue("messages")
                         .asInt());
+    }
+
+    private void cancelScheduled(JMSContext jms) {
+        node.run("jms", "put-route", "audit", "copy", "queue://REMINDERS", "queue://AUDIT");
+        for (int hours = 4; hours > 0; hours--) {
+            jms.createProducer()
+                    .setDeliveryDelay(TimeUnit.HOURS.toMillis(hours))
+                    .send(jms.createQueue("REMINDERS"), "reminder " + hours);
+        }
+        jms.commit();
+        JsonNode listed = node.query("jms", "scheduled", "AUDIT");
+        assertEquals(
+                List.of("reminder 1", "reminder 2", "reminder 3", "reminder 4"),
+                listed.findValuesAsText("preview"));
+        String job = listed.findValuesAsText("jobId").getLast();
+        assertEquals(1, node.run("jms", "cancel", "--job", job).findValue("messages").asInt());
+        assertEquals(
+                0,
+                node.run("jms", "cancel", "--job", job, "--dry-run").findValue("messages").asInt());
+
+        browser.go("/messages?topic=jms-scheduled%3A");
+        browser.seeText("#detail", "reminder 1");
+        picture("scheduled");
+        browser.click("#jms-cancel-one");
+        picture("scheduled-cancel");
+        browser.click("#confirm");
+        browser.seeTextGone("#messages", "reminder 1");
+
+        browser.go("/jms/queue?name=REMINDERS");
+        browser.see("#jms-scheduled");
+        picture("scheduled-queue");
+        browser.click("#jms-scheduled");
+        browser.click("#jms-cancel-all");
+        browser.seeText("body", text("Messages to cancel: 2.", "将取消 2 条消息。"));
+        picture("scheduled-cancel-all");
+        browser.click("#confirm");
+        browser.seeNotification(text("Scheduled messages cancelled: 2", "已取消 2 条定时消息。"));
+        assertEquals(
+                List.of(), node.query("jms", "scheduled", "REMINDERS").findValuesAsText("preview"));
+        assertEquals(
+                List.of("reminder 2", "reminder 3"),
+                node.query("jms", "scheduled").findValuesAsText("preview"));
     }
 
     private void purgeQueue() {

@@ -65,6 +65,12 @@ public final class Links {
     public static final String DEAD_FROM_QUEUE = "jms-dead-queue:";
     public static final String DEAD_FROM_TOPIC = "jms-dead-topic:";
 
+    public static final String SCHEDULED_IN_QUEUE = "jms-scheduled-queue:";
+    public static final String SCHEDULED_IN_TOPIC = "jms-scheduled-topic:";
+
+    /** The source of the scheduled messages of all JMS destinations. */
+    public static final String SCHEDULED = "jms-scheduled:";
+
     static final String FILTER = "filter";
 
     private Links() {}
@@ -120,6 +126,11 @@ public final class Links {
     /** Returns the name by which the message browser knows the dead letters of a destination. */
     public static String jmsDeadLetters(DestinationKind kind, String name) {
         return (kind == DestinationKind.QUEUE ? DEAD_FROM_QUEUE : DEAD_FROM_TOPIC) + name;
+    }
+
+    /** Returns the name by which the message browser knows a destination's scheduled messages. */
+    public static String jmsScheduled(DestinationKind kind, String name) {
+        return (kind == DestinationKind.QUEUE ? SCHEDULED_IN_QUEUE : SCHEDULED_IN_TOPIC) + name;
     }
 
     /** Returns the URL of the message browser for a topic or a JMS source. */

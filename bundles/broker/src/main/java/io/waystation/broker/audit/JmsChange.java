@@ -61,8 +61,17 @@ record JmsChange(String action, String target, String arguments, @Nullable Long 
     /** Every command that is not named here is audited, so that a new one cannot be forgotten. */
     private static boolean isQuery(JmsCommand command, JmsFields fields) {
         return switch (command) {
-            case BROWSE, PREVIEW_PURGE, MEASURE_DESTINATIONS, EFFECTIVE_SETTINGS, CHECK_ROUTE ->
+            case BROWSE,
+                    PREVIEW_PURGE,
+                    READ_SCHEDULED,
+                    PREVIEW_CANCEL,
+                    MEASURE_DESTINATIONS,
+                    EFFECTIVE_SETTINGS,
+                    CHECK_ROUTE ->
                     true;
+            // For an application, cancelling one message is as routine as receiving it.
+            case CANCEL_SCHEDULED ->
+                    fields.get(JmsField.PROPERTIES, Map.of()).get(JmsCommand.JOB_ID) != null;
             case REPUBLISH -> !fields.has(JmsField.MESSAGES) && !fields.has(JmsField.BODY);
             default -> command.name().startsWith("LIST_");
         };
@@ -70,7 +79,7 @@ record JmsChange(String action, String target, String arguments, @Nullable Long 
 
     private static @Nullable Long operation(JmsCommand command, JmsFields fields) {
         return switch (command) {
-            case PURGE, MOVE, RETRY -> continuation(fields);
+            case PURGE, MOVE, RETRY, CANCEL_SCHEDULED -> continuation(fields);
             // The argument "tail" tells one republishing from another.
             case REPUBLISH -> Long.valueOf(0);
             default -> null;

@@ -17,10 +17,12 @@ import io.waystation.broker.jms.queue.Reply;
 import io.waystation.broker.jms.queue.Subscription;
 import io.waystation.broker.jms.queue.SubscriptionSpec;
 import io.waystation.broker.jms.request.Caller;
+import io.waystation.broker.jms.schedule.ScheduleRequests;
 import io.waystation.broker.jms.session.ClientRequests;
 import io.waystation.broker.jms.session.Republisher;
 import io.waystation.broker.jms.session.XaBranch;
 import io.waystation.broker.jms.session.XaBranches;
+import io.waystation.broker.jms.store.BackgroundReads;
 import io.waystation.wire.jms.DestinationPattern;
 import io.waystation.wire.jms.JmsAddress;
 import io.waystation.wire.jms.JmsCommand;
@@ -53,13 +55,16 @@ final class AdminRequests {
     private final Bridges bridges;
     private final DeletedDestinations deleted;
     private final Republisher republisher;
+    private final ScheduleRequests schedule;
 
     AdminRequests(
             QueueStore store,
             ClientRequests clients,
             Bridges bridges,
-            DeletedDestinations deleted) {
+            DeletedDestinations deleted,
+            BackgroundReads reads) {
         this.deleted = deleted;
+        this.schedule = new ScheduleRequests(store, reads, deleted, clients.keys());
         this.clients = clients;
         this.republisher = clients.republisher(store, deleted);
         this.store = store;
@@ -71,6 +76,16 @@ final class AdminRequests {
     }
 
     void execute(Caller caller, JmsFields request, Reply reply) {
+        switch (command(request.get(JmsField.NAME))) {
+            case LIST_SCHEDULED -> schedule.list(caller, request, reply);
+            case READ_SCHEDULED -> reply.with(() -> schedule.readChunk(caller, request));
+            case PREVIEW_CANCEL -> schedule.count(caller, request, reply);
+            case CANCEL_SCHEDULED -> schedule.cancel(caller, request, reply);
+            default -> administer(caller, request, reply);
+        }
+    }
+
+    private void administer(Caller caller, JmsFields request, Reply reply) {
         caller.requireAdministrator();
         switch (command(request.get(JmsField.NAME))) {
             case BROWSE ->
@@ -92,12 +107,18 @@ final class AdminRequests {
 
     private void purge(JmsFields request, Reply reply) {
         boolean isUndoable = flag(request, JmsCommand.UNDOABLE);
-        if (!isUndoable
-                && !request.has(JmsField.CONTINUATION)
-                && request.get(JmsField.SELECTOR, "").isBlank()) {
+        boolean isPartial = !request.get(JmsField.SELECTOR, "").isBlank();
+        boolean isFirst = !request.has(JmsField.CONTINUATION);
+        if (!isUndoable && isFirst && !isPartial) {
             deleted.discardPurges(destination(request).address());
         }
-        clients.purge(request, deleted, isUndoable, reply);
+        new BulkTransfer(store, request, reply)
+                .purge(
+                        isPartial || isFirst
+                                ? clients.keys().purge(destination(request), isPartial)
+                                : _ -> {},
+                        deleted,
+                        isUndoable);
     }
 
     private JmsFields executeNow(Caller caller, JmsFields request) {
@@ -129,7 +150,15 @@ final class AdminRequests {
                             AdminRequests::describeSubscription);
             case DELETE_SUBSCRIPTION ->
                     done(() -> unsubscribe(number(request, "id", 0, Long.MAX_VALUE)));
-            case BROWSE, PURGE, PREVIEW_PURGE, MOVE, RETRY ->
+            case BROWSE,
+                    PURGE,
+                    PREVIEW_PURGE,
+                    MOVE,
+                    RETRY,
+                    LIST_SCHEDULED,
+                    READ_SCHEDULED,
+                    PREVIEW_CANCEL,
+                    CANCEL_SCHEDULED ->
                     throw new IllegalStateException("needs a scan");
             case REPUBLISH ->
                     republisher.execute(

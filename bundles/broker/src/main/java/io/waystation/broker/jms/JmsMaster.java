@@ -124,7 +124,7 @@ final class JmsMaster {
         destinations =
                 new DestinationSweeper(
                         store, idle, deleted, alarms, losses::add, ports.isClockSuspect());
-        admin = new AdminRequests(store, clients, bridges, deleted);
+        admin = new AdminRequests(store, clients, bridges, deleted, reads);
         checkTimeouts();
     }
 
@@ -274,7 +274,7 @@ final class JmsMaster {
         boolean hasMoreToDistribute = clients.resumeFanOut();
         boolean hasMoreToMerge = deleted.maintain();
         boolean hasMoreToSweep = sweeper.sweep(clock.wallMs(), storage.spareBytes());
-        boolean hasMoreKeys = clients.sweepKeys();
+        boolean hasMoreKeys = clients.keys().sweep();
         rows.checkpoint();
         boolean hasMore =
                 bridges.pump()

@@ -157,7 +157,39 @@ public enum JmsCommand {
     CHECK_ROUTE,
 
     /** Deletes the route that the argument {@code name} names. */
-    DELETE_ROUTE;
+    DELETE_ROUTE,
+    /**
+     * Lists the messages that their senders have scheduled and that are not yet due, the earliest
+     * first. The optional request fields are {@code DESTINATION}, in which they wait, {@code
+     * SELECTOR} and {@code COUNT}. The optional arguments are {@link #JOB_ID}, {@link #FROM_MS} and
+     * {@link #TO_MS}. It needs no administrator; a client user gets the messages that it may both
+     * send and receive.
+     *
+     * <p>Each of the {@code ITEMS} has {@code MESSAGE}, its job id in {@code NAME}, {@code
+     * DELIVERY_TIME}, {@code SCHEDULED_ROW}, the {@code COUNT} of its copies, and the {@code
+     * DESTINATION} of the first copy. A page may be empty before the end. A message with a chunked
+     * body ends its page.
+     */
+    LIST_SCHEDULED,
+    /** Like {@link JmsOperation#READ_CHUNK}, for the message in {@code SCHEDULED_ROW}. */
+    READ_SCHEDULED,
+    /**
+     * Purges what {@link #LIST_SCHEDULED} would list, with the same fields. Only an administrator
+     * may set {@link #UNDOABLE}. The response field {@code COUNT} is the number of cancelled
+     * messages.
+     */
+    CANCEL_SCHEDULED,
+    /** Counts what {@link #CANCEL_SCHEDULED} would cancel, and changes nothing. */
+    PREVIEW_CANCEL;
+
+    /** The argument that selects one scheduled message. */
+    public static final String JOB_ID = "jobId";
+
+    /** The argument with the earliest due time of the selected messages. */
+    public static final String FROM_MS = "fromMs";
+
+    /** The argument with the latest due time of the selected messages. */
+    public static final String TO_MS = "toMs";
 
     /**
      * The flag with which {@link #DELETE_DESTINATION} ignores a destination that does not exist,

@@ -305,6 +305,10 @@ public final class JmsField<T> {
      */
     public static final JmsField<Long> PURGED_UNTIL = define(132, "PURGED_UNTIL", FieldType.LONG);
 
+    /** An opaque reference to a listed scheduled message, with which its body can be read. */
+    public static final JmsField<long[]> SCHEDULED_ROW =
+            define(160, "SCHEDULED_ROW", FieldType.LONGS);
+
     /** In an envelope, the name of the protocol that can read {@link #ORIGINAL}. */
     public static final JmsField<String> PROTOCOL = define(17, "PROTOCOL", FieldType.TEXT);
 

@@ -227,7 +227,7 @@ public enum JmsOperation {
 
     /**
      * Runs the {@link JmsCommand} that the request field {@code NAME} names. It is for
-     * administrators, and needs no preceding {@code CONNECT}.
+     * administrators, unless the command says otherwise, and needs no preceding {@code CONNECT}.
      */
     MANAGE(21026, false),
     /**

@@ -27,6 +27,10 @@ final class JmsResults {
     private final Grid<JmsMessage> grid = new Grid<>();
     private final MessagePane pane = new MessagePane();
     private final Span status = new Span();
+    private final ScheduleActions schedule;
+    private final Grid.Column<JmsMessage> state;
+    private final Grid.Column<JmsMessage> due;
+    private final Grid.Column<JmsMessage> sent;
     private final Button previous;
     private final Button next;
 
@@ -41,15 +45,22 @@ final class JmsResults {
         next = view.button("next-page", () -> show(cursors.size() - 1));
         grid.setId("messages");
         grid.setEmptyStateText(view.getTranslation("messages.none"));
-        column("jms.sentAt", message -> Formats.preciseTime(message.timestampMs()))
-                .setWidth("11.5rem")
-                .setFlexGrow(0);
+        sent =
+                column("jms.sentAt", message -> Formats.preciseTime(message.timestampMs()))
+                        .setWidth("11.5rem")
+                        .setFlexGrow(0);
+        due =
+                column("scheduled.due", message -> Formats.preciseTime(message.dueAtMs()))
+                        .setWidth("11.5rem")
+                        .setFlexGrow(0);
         column("jms.destination", JmsMessage::destination);
-        column(
-                        "jms.messageState",
-                        message -> view.getTranslation("jms.messageState." + message.state()))
-                .setWidth("7rem")
-                .setFlexGrow(0);
+        state =
+                column(
+                                "jms.messageState",
+                                message ->
+                                        view.getTranslation("jms.messageState." + message.state()))
+                        .setWidth("7rem")
+                        .setFlexGrow(0);
         column(
                         "messages.body",
                         message ->
@@ -64,14 +75,16 @@ final class JmsResults {
         results.add(grid, pane);
         results.addClassName("results");
         status.setId("page-status");
-        pager.add(status, previous, next);
+        schedule = new ScheduleActions(view, grid, () -> show(cursors.size() - 2));
+        pager.add(status, schedule.cancelOne, schedule.cancelAll, previous, next);
         pager.addClassName("pager");
     }
 
     /** Returns whether a name is one of those that {@link Links} builds for JMS. */
     static boolean isSource(String name) {
-        return Stream.of(Links.JMS_SOURCE, Links.DEAD_FROM_QUEUE, Links.DEAD_FROM_TOPIC)
-                .anyMatch(name::startsWith);
+        return ScheduleActions.isSource(name)
+                || Stream.of(Links.JMS_SOURCE, Links.DEAD_FROM_QUEUE, Links.DEAD_FROM_TOPIC)
+                        .anyMatch(name::startsWith);
     }
 
     private Grid.Column<JmsMessage> column(
@@ -79,27 +92,34 @@ final class JmsResults {
         return grid.addColumn(value).setHeader(view.getTranslation(headerKey)).setResizable(true);
     }
 
-    /** Shows the first page of a source. The selector applies only to a queue. */
+    /** Shows the first page of a source. The selector does not apply to dead letters. */
     void search(String name, String selector) {
-        JmsBrowser browser = view.operator().feature(JmsBrowser.class);
-        String destination = name.substring(name.indexOf(':') + 1);
-        DestinationKind kind =
-                name.startsWith(Links.DEAD_FROM_TOPIC)
-                        ? DestinationKind.TOPIC
-                        : DestinationKind.QUEUE;
-        source =
-                cursor ->
-                        name.startsWith(Links.JMS_SOURCE)
-                                ? browser.browse(
-                                        destination, selector, cursor, JmsBrowser.PREVIEW_BYTES_MAX)
-                                : browser.deadLetters(
-                                        destination, kind, cursor, JmsBrowser.PREVIEW_BYTES_MAX);
+        boolean isSchedule = ScheduleActions.isSource(name);
+        schedule.select(name, selector);
+        source = isSchedule ? schedule::page : browse(name, selector);
+        due.setVisible(isSchedule);
+        Stream.of(sent, state).forEach(column -> column.setVisible(!isSchedule));
         cursors.clear();
         cursors.add("");
         grid.setItems(List.of());
         status.setText("");
         Stream.of(previous, next).forEach(button -> button.setEnabled(false));
         show(0);
+    }
+
+    private Function<String, JmsMessage.Page> browse(String name, String selector) {
+        JmsBrowser browser = view.operator().feature(JmsBrowser.class);
+        String destination = name.substring(name.indexOf(':') + 1);
+        DestinationKind kind =
+                name.startsWith(Links.DEAD_FROM_TOPIC)
+                        ? DestinationKind.TOPIC
+                        : DestinationKind.QUEUE;
+        return cursor ->
+                name.startsWith(Links.JMS_SOURCE)
+                        ? browser.browse(
+                                destination, selector, cursor, JmsBrowser.PREVIEW_BYTES_MAX)
+                        : browser.deadLetters(
+                                destination, kind, cursor, JmsBrowser.PREVIEW_BYTES_MAX);
     }
 
     private void show(int index) {

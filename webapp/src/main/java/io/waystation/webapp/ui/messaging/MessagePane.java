@@ -70,6 +70,9 @@ final class MessagePane extends Div {
                             "jms.messageStateHelp." + message.state(),
                             Formats.preciseTime(message.dueAtMs())));
         }
+        if (!message.jobId().isEmpty()) {
+            note(getTranslation("jms.jobId", message.jobId()));
+        }
         add(new H3(getTranslation("messages.body")));
         boolean isWhole = message.bodyBytes() <= JmsBrowser.PREVIEW_BYTES_MAX;
         note(

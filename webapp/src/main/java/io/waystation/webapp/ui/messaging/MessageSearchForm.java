@@ -108,7 +108,8 @@ final class MessageSearchForm extends Div {
         tag.setVisible(isTopic && isScan());
         range.setVisible(isTopic && isScan());
         findTrace.setVisible(isTopic && !isScan());
-        selector.setVisible(topic().startsWith(Links.JMS_SOURCE));
+        selector.setVisible(
+                topic().startsWith(Links.JMS_SOURCE) || ScheduleActions.isSource(topic()));
     }
 
     private void loadQueues(Operator operator) {

@@ -3,9 +3,11 @@ package io.waystation.webapp.ui.messaging;
 import com.vaadin.flow.component.combobox.ComboBox;
 
 import io.waystation.management.ManagementException;
+import io.waystation.management.Role;
 import io.waystation.management.core.connect.Topic;
 import io.waystation.management.messaging.Topics;
 import io.waystation.management.messaging.jms.DestinationKind;
+import io.waystation.management.messaging.jms.JmsDestination;
 import io.waystation.management.messaging.jms.JmsManagement;
 import io.waystation.management.service.Operator;
 import io.waystation.webapp.ui.Links;
@@ -49,9 +51,16 @@ final class TopicPicker extends ComboBox<String> {
 
     private static Stream<String> queues(Operator operator) {
         try {
-            return operator.feature(JmsManagement.class).destinations().stream()
-                    .filter(each -> each.kind() == DestinationKind.QUEUE && !each.temporary())
-                    .map(each -> Links.jmsQueue(each.name()));
+            List<JmsDestination> all = operator.feature(JmsManagement.class).destinations();
+            boolean offersScheduled =
+                    operator.has(Role.VIEWER)
+                            && all.stream().anyMatch(each -> each.scheduled() > 0);
+            return Stream.concat(
+                    offersScheduled ? Stream.of(Links.SCHEDULED) : Stream.empty(),
+                    all.stream()
+                            .filter(each ->
+                                    each.kind() == DestinationKind.QUEUE && !each.temporary())
+                            .map(each -> Links.jmsQueue(each.name())));
         } catch (ManagementException unavailable) {
             // A queue's name can still be typed, and its search then shows the cause.
             return Stream.empty();

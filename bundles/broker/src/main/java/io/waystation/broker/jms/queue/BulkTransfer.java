@@ -74,17 +74,8 @@ public final class BulkTransfer {
             onPurge.accept(message);
             Subscription keeper = isUndoable ? deleted.keeperOf(subscription, arrivedBefore) : null;
             take(subscription, message);
-            if (keeper == null) {
-                deleted.notePurgedForGood(message);
-                store.queues().remove(subscription, message);
-            } else {
-                store.queues()
-                        .transferTaken(
-                                subscription,
-                                message,
-                                keeper,
-                                isScheduled() ? dueMs : Queues.AVAILABLE);
-            }
+            deleted.purgeTaken(
+                    subscription, message, keeper, isScheduled() ? dueMs : Queues.AVAILABLE);
         });
     }
 

@@ -114,7 +114,7 @@ public final class DeletedDestinations {
     /**
      * Returns the subscription that keeps what a purge takes from another, or null if none does.
      */
-    @Nullable Subscription keeperOf(Subscription source, long purge) {
+    public @Nullable Subscription keeperOf(Subscription source, long purge) {
         if (!canKeep(source)) {
             return null;
         }
@@ -122,13 +122,35 @@ public final class DeletedDestinations {
                 from(purge).stream()
                         .filter(each -> each.purge() == purge && !each.isRestoring())
                         .map(DeletedDestination::holder)
+                        .filter(each -> each.address().equals(source.destination().address()))
                         .findFirst()
                         .orElseGet(() -> keep(source.destination(), List.of(), "", "", purge));
-        // A purge finishes one subscription before it begins the next.
-        return !holder.subscriptions.isEmpty()
-                        && holder.subscriptions.getLast().spec().equals(source.spec())
-                ? holder.subscriptions.getLast()
-                : catalog.create(holder, source.spec());
+        return twinIn(holder, source);
+    }
+
+    /** The newest twin is the likeliest, because a purge takes one subscription after another. */
+    private Subscription twinIn(Destination holder, Subscription source) {
+        for (Subscription twin : holder.subscriptions.reversed()) {
+            if (twin.spec().equals(source.spec())) {
+                return twin;
+            }
+        }
+        return catalog.create(holder, source.spec());
+    }
+
+    /**
+     * Moves a taken message to its {@linkplain #keeperOf keeper}, or deletes it if there is none.
+     *
+     * @param dueMs the time for which it was scheduled, or {@link Queues#AVAILABLE}
+     */
+    public void purgeTaken(
+            Subscription source, QueuedMessage message, @Nullable Subscription keeper, long dueMs) {
+        if (keeper == null) {
+            notePurgedForGood(message);
+            store.queues().remove(source, message);
+        } else {
+            store.queues().transferTaken(source, message, keeper, dueMs);
+        }
     }
 
     private boolean canKeep(Subscription source) {
@@ -164,10 +186,7 @@ public final class DeletedDestinations {
                         .filter(each -> each.address().equals(of.address()))
                         .findFirst()
                         .orElseGet(() -> keepRepublished(of, untilMs - Deletion.WINDOW_MS));
-        return holder.subscriptions.stream()
-                .filter(each -> each.spec().equals(target.spec()))
-                .findFirst()
-                .orElseGet(() -> catalog.create(holder, target.spec()));
+        return twinIn(holder, target);
     }
 
     private Destination keepRepublished(Destination of, long purgedAtMs) {
@@ -182,7 +201,7 @@ public final class DeletedDestinations {
     }
 
     /** Records in the log that a purge has removed a message, which nothing else there shows. */
-    void notePurgedForGood(QueuedMessage message) {
+    private void notePurgedForGood(QueuedMessage message) {
         if (catalog.gate().isOpenForLevel7()) {
             if (purgedForGood.isEmpty()) {
                 rows.beforeFlush(this::savePurgedForGood);
@@ -293,9 +312,11 @@ public final class DeletedDestinations {
                 .orElse(null);
     }
 
-    /** Returns whether an application has created a subscription, and so can end it. */
+    /** Returns whether a subscription can end before its destination does. */
     private static boolean isNamed(Subscription subscription) {
-        return !subscription.destination().address().isQueue() && !subscription.spec().isSchedule();
+        return subscription.spec().isBridge()
+                || (!subscription.destination().address().isQueue()
+                        && !subscription.spec().isSchedule());
     }
 
     /** Returns whether a twin has the purged messages of a subscription that no longer exists. */

@@ -15,6 +15,8 @@ import io.waystation.wire.jms.JmsProtocol;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -66,6 +68,11 @@ public final class Queues {
         this.clock = clock;
         this.isClockSuspect = isClockSuspect;
         this.backoff = new Backoff(clock, this::markReady);
+    }
+
+    /** Returns a view of at least the subscriptions that have scheduled messages. */
+    public Collection<Subscription> withTimers() {
+        return Collections.unmodifiableSet(timed);
     }
 
     public Backoff backoff() {
@@ -394,7 +401,7 @@ public final class Queues {
      * Deletes the {@link Table#SCHEDULED} row of a message. As with {@link #take}, the caller must
      * store, return or remove the message before the next flush.
      */
-    void takeScheduled(Subscription subscription, byte[] key) {
+    public void takeScheduled(Subscription subscription, byte[] key) {
         rows.delete(key);
         subscription.counters.scheduled--;
         saveCounters(subscription);

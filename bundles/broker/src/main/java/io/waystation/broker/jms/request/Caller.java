@@ -21,17 +21,27 @@ public record Caller(@Nullable ClientRights rights) {
      * it.
      */
     public void require(Permission needed, JmsAddress address) {
-        if (rights != null
-                && !rights.isAdministrator()
-                && !address.isTemporary()
-                && !rights.topics().ofJms(address.isQueue(), address.name()).includes(needed)) {
+        if (!may(needed, address)) {
             throw JmsError.SECURITY.exception(
                     "Client user %s lacks %s on %s".formatted(user(), needed, address));
         }
     }
 
+    /** Returns whether {@link #require} would succeed. Thread-safe. */
+    public boolean may(Permission needed, JmsAddress address) {
+        return rights == null
+                || rights.isAdministrator()
+                || address.isTemporary()
+                || rights.topics().ofJms(address.isQueue(), address.name()).includes(needed);
+    }
+
+    /** Returns whether the caller has every right, as all have without access control. */
+    public boolean isAdministrator() {
+        return rights == null || rights.isAdministrator();
+    }
+
     public void requireAdministrator() {
-        if (rights != null && !rights.isAdministrator()) {
+        if (!isAdministrator()) {
             throw JmsError.SECURITY.exception("Client user " + user() + " is not an administrator");
         }
     }

@@ -2,7 +2,6 @@ package io.waystation.broker.jms.session;
 
 import io.waystation.broker.group.alarm.DifferingRepeats;
 import io.waystation.broker.jms.queue.Browser;
-import io.waystation.broker.jms.queue.BulkTransfer;
 import io.waystation.broker.jms.queue.DeletedDestinations;
 import io.waystation.broker.jms.queue.Destination;
 import io.waystation.broker.jms.queue.DestinationStorage;
@@ -112,19 +111,8 @@ public final class ClientRequests {
         return fanOut.resume();
     }
 
-    /** Deletes some expired deduplication keys, and returns whether more remain. */
-    public boolean sweepKeys() {
-        return keys.sweep();
-    }
-
-    /** Executes a step of {@link io.waystation.wire.jms.JmsCommand#PURGE}. */
-    public void purge(
-            JmsFields request, DeletedDestinations deleted, boolean isUndoable, Reply reply) {
-        BulkTransfer step = new BulkTransfer(store, request, reply);
-        Destination destination = store.catalog().get(request.get(JmsField.DESTINATION));
-        boolean isPartial = !request.get(JmsField.SELECTOR, "").isBlank();
-        boolean forgetsKeys = isPartial || !request.has(JmsField.CONTINUATION);
-        step.purge(forgetsKeys ? keys.purge(destination, isPartial) : _ -> {}, deleted, isUndoable);
+    public DuplicateKeys keys() {
+        return keys;
     }
 
     public QueueSweeper.Router router() {

@@ -30,7 +30,7 @@ import java.util.zip.CRC32C;
  * counts from the commit of its send, so a transaction that is rolled back leaves none behind.
  * Where a limit or a damaged message leaves doubt, the send is stored.
  */
-final class DuplicateKeys {
+public final class DuplicateKeys {
     private final QueueStore store;
     private final SentKeys sent;
     private final DifferingRepeats alarms;
@@ -114,7 +114,7 @@ final class DuplicateKeys {
      * @param isPartial whether a selector chooses the messages. Otherwise the keys of consumed
      *     messages are forgotten too
      */
-    Consumer<QueuedMessage> purge(Destination destination, boolean isPartial) {
+    public Consumer<QueuedMessage> purge(Destination destination, boolean isPartial) {
         if (!sent.hasAny(destination.id())) {
             return _ -> {};
         }
@@ -134,8 +134,17 @@ final class DuplicateKeys {
         };
     }
 
+    /** Forgets the key of a cancelled message, so that its sender can schedule it again. */
+    public void forget(JmsFields envelope) {
+        Destination destination = store.catalog().find(envelope.get(JmsField.DESTINATION));
+        KeyDigest digest = KeyDigest.of(envelope);
+        if (destination != null && digest != null && sent.hasAny(destination.id())) {
+            sent.forget(destination.id(), digest);
+        }
+    }
+
     /** Deletes a bounded number of expired keys, and returns whether more may have expired. */
-    boolean sweep() {
+    public boolean sweep() {
         return sent.sweep();
     }
 

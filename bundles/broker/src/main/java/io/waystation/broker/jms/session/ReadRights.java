@@ -19,14 +19,14 @@ import java.util.List;
  * Checks that a caller may read everything that can arrive through a pattern or a subscription,
  * including the messages of destinations that do not exist yet. Stateless.
  */
-final class ReadRights {
+public final class ReadRights {
     private ReadRights() {}
 
     /**
      * Throws unless the caller may read a subscription and all topics that feed it without a saved
      * route.
      */
-    static void require(Caller caller, Subscription subscription) {
+    public static void require(Caller caller, Subscription subscription) {
         JmsAddress address = subscription.destination().address();
         // The topic of a wildcard or composite subscription only gives it a name and settings.
         if (address.isQueue() || subscription.sources().isEmpty()) {

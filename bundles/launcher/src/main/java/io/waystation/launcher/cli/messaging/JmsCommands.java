@@ -18,6 +18,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
+import java.io.PrintWriter;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
@@ -40,6 +41,8 @@ import java.util.TreeSet;
             JmsCommands.PreviewLink.class,
             JmsCommands.Delete.class,
             JmsCommands.Browse.class,
+            JmsScheduleCommands.Scheduled.class,
+            JmsScheduleCommands.Cancel.class,
             JmsCommands.Purge.class,
             JmsCommands.Move.class,
             JmsRetryCommands.Retry.class,
@@ -236,10 +239,14 @@ public final class JmsCommands extends CommandGroup {
             } else {
                 super.show(page);
             }
-            if (!page.path("next").asText().isEmpty()) {
-                err().println("Next page: --cursor " + page.path("next").asText());
-                err().flush();
-            }
+            printCursor(page, err());
+        }
+    }
+
+    static void printCursor(JsonNode page, PrintWriter err) {
+        if (!page.path("next").asText().isEmpty()) {
+            err.println("Next page: --cursor " + page.path("next").asText());
+            err.flush();
         }
     }
 

@@ -83,14 +83,7 @@ public final class JmsBrowser {
     }
 
     private JmsMessage.Page page(Query query, Predicate<Resource> bodies) {
-        if (query.previewBytes < 0 || query.previewBytes > PREVIEW_BYTES_MAX) {
-            throw Reason.INVALID
-                    .because(
-                            "PREVIEW_BYTES",
-                            "The preview must have 0 to {0} bytes",
-                            PREVIEW_BYTES_MAX)
-                    .at("previewBytes");
-        }
+        checkPreview(query.previewBytes);
         JmsFields request =
                 JmsCalls.request(DestinationKind.QUEUE, query.queue)
                         .with(JmsField.SELECTOR, query.selector);
@@ -118,6 +111,17 @@ public final class JmsBrowser {
                         .map(item -> JmsMessage.of(item, bodies, query.previewBytes))
                         .toList(),
                 next);
+    }
+
+    static void checkPreview(int previewBytes) {
+        if (previewBytes < 0 || previewBytes > PREVIEW_BYTES_MAX) {
+            throw Reason.INVALID
+                    .because(
+                            "PREVIEW_BYTES",
+                            "The preview must have 0 to {0} bytes",
+                            PREVIEW_BYTES_MAX)
+                    .at("previewBytes");
+        }
     }
 
     /** Among scheduled messages, a cursor also has a due time. */

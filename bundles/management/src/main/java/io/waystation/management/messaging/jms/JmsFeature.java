@@ -24,6 +24,7 @@ public final class JmsFeature implements ManagementFeature {
         return List.of(
                 JmsManagement.class,
                 JmsBrowser.class,
+                JmsSchedule.class,
                 JmsApi.class,
                 JmsPolicies.class,
                 JmsMessageRoutes.class);

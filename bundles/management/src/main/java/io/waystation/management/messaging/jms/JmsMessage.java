@@ -38,6 +38,8 @@ import java.util.function.UnaryOperator;
  * @param isBodyWithheld whether the preview is empty because the user may not read the body
  * @param isText whether it is a text message, or a bytes message whose body is valid UTF-8
  * @param dueAtMs when a scheduled message becomes available; otherwise 0
+ * @param jobId the id with which a message in a list of scheduled ones is cancelled; otherwise
+ *     empty
  */
 public record JmsMessage(
         String id,
@@ -56,7 +58,8 @@ public record JmsMessage(
         boolean isBodyWithheld,
         boolean isText,
         State state,
-        long dueAtMs) {
+        long dueAtMs,
+        String jobId) {
 
     /** Whether a consumer can receive a message now. */
     public enum State {
@@ -161,7 +164,8 @@ public record JmsMessage(
                 isBodyWithheld,
                 isText,
                 item.is(JmsField.HELD) ? State.HELD : state,
-                item.get(JmsField.DELIVERY_TIME, 0L));
+                item.get(JmsField.DELIVERY_TIME, 0L),
+                item.get(JmsField.NAME, ""));
     }
 
     private static Map<String, String> headers(JmsFields envelope, int deliveryCount) {

@@ -134,7 +134,7 @@ public abstract class DestinationView extends DetailView<DestinationView.Data> {
                 current -> dialogs.delete(current, () -> Links.open("jms")));
     }
 
-    /** Returns the summary with the buttons for dead letters, for which the bar has no room. */
+    /** Returns the summary with the buttons for which the bar has no room. */
     private Div summaryLine() {
         Predicate<JmsDestination> hasDeadLetters = current -> current.deadLettered() > 0;
         Button browse =
@@ -149,7 +149,13 @@ public abstract class DestinationView extends DetailView<DestinationView.Data> {
                         "jms-retry-dead-letters",
                         hasDeadLetters,
                         new RetryDialogs(this)::retryInto);
-        Div line = new Div(summary, browse, retry);
+        Button scheduled =
+                offer(
+                        Messages.SEE_MESSAGES,
+                        "jms-scheduled",
+                        current -> current.scheduled() > 0 && !current.temporary(),
+                        _ -> Links.open(Links.messages(Links.jmsScheduled(kind(), name()))));
+        Div line = new Div(summary, scheduled, browse, retry);
         line.addClassName("summary-line");
         return line;
     }
