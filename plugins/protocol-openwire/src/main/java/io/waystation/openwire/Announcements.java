@@ -67,14 +67,21 @@ final class Announcements {
     }
 
     private void announce(QueueAddress address, boolean exists) {
-        if (consumer == null) {
-            return;
+        if (consumer != null) {
+            announce(consumer, address, exists);
         }
+    }
+
+    /** Sends the advisory of a new or deleted destination, if the client could name that. */
+    void announce(ConsumerInfo receiver, QueueAddress address, boolean exists) {
         DestinationInfo change = new DestinationInfo();
         try {
             change.setDestination(Addresses.toOpenWire(address));
         } catch (ProtocolException unnameable) {
             // The client could not send to it either.
+            return;
+        }
+        if (!change.getDestination().getPhysicalName().equals(address.name())) {
             return;
         }
         change.setOperationType(
@@ -87,6 +94,6 @@ final class Announcements {
                 AdvisorySupport.getDestinationAdvisoryTopic(change.getDestination()));
         message.setType(AdvisorySupport.ADIVSORY_MESSAGE_TYPE);
         message.setDataStructure(change);
-        outgoing.dispatch(consumer, message);
+        outgoing.dispatch(receiver, message);
     }
 }

@@ -42,6 +42,7 @@ import java.util.stream.Stream;
 /** Executes the commands of a client that has logged in. */
 final class Commands {
     private static final int READERS_MAX = 20_000;
+    private static final int WATCHES_MAX = 16;
 
     private final Client client;
     private final Producers producers;
@@ -118,6 +119,8 @@ final class Commands {
                 client.announcements().start(info);
                 yield client.queues().watchTemporaries();
             }
+            case ConsumerInfo info when DestinationWatch.isFor(info) ->
+                    orderOf(info.getConsumerId()).call(null, bytes, () -> addReader(info));
             case ConsumerInfo info ->
                     orderOf(info.getConsumerId())
                             .call(sourceOf(info.getDestination()), bytes, () -> addReader(info));
@@ -217,7 +220,7 @@ final class Commands {
         Reader reader = readers.get(id);
         if (reader == null) {
             Client.checkRoom(readers, READERS_MAX, "consumers and browsers");
-            reader = info.isBrowser() ? new Browser(client, info) : new Subscriber(client, info);
+            reader = newReader(info);
             readers.put(id, reader);
         }
         return reader.opened()
@@ -226,6 +229,19 @@ final class Commands {
                         readers.remove(id);
                     }
                 });
+    }
+
+    private Reader newReader(ConsumerInfo info) {
+        if (DestinationWatch.isFor(info)) {
+            if (readers.values().stream().filter(DestinationWatch.class::isInstance).count()
+                    >= WATCHES_MAX) {
+                throw new ProtocolException(
+                        Reason.LIMIT_EXCEEDED,
+                        "A connection may have " + WATCHES_MAX + " consumers of advisory topics");
+            }
+            return new DestinationWatch(client, info);
+        }
+        return info.isBrowser() ? new Browser(client, info) : new Subscriber(client, info);
     }
 
     private CompletionStage<Void> change(DestinationInfo info) {
@@ -257,8 +273,7 @@ final class Commands {
                 producers.removeSession(id.getValue());
                 yield order.call(null, 0, () -> close(readersOf(id), lastSeenId));
             }
-            case ConnectionId _ ->
-                    client.queues().finishSends().thenCompose(_ -> disconnect(lastSeenId));
+            case ConnectionId _ -> producers.finish().thenCompose(_ -> disconnect(lastSeenId));
             case null, default ->
                     throw new ProtocolException(
                             Reason.INVALID, "The id of the removed object is missing");

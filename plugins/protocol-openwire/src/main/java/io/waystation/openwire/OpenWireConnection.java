@@ -37,6 +37,8 @@ import java.util.concurrent.TimeUnit;
 /** One client's socket: it negotiates the format, logs the client in, and exchanges keep-alives. */
 @SuppressWarnings("FutureReturnValueIgnored")
 final class OpenWireConnection implements ConnectionListener, QueueListener {
+    static final String BROKER_NAME = "waystation";
+
     private static final Logger LOG = LoggerFactory.getLogger(OpenWireConnection.class);
     private static final long CHECK_MS_MIN = 100;
 
@@ -200,7 +202,7 @@ final class OpenWireConnection implements ConnectionListener, QueueListener {
     private static BrokerInfo describeBroker(String resourceManager) {
         BrokerInfo broker = new BrokerInfo();
         broker.setBrokerId(new BrokerId(resourceManager));
-        broker.setBrokerName("waystation");
+        broker.setBrokerName(BROKER_NAME);
         return broker;
     }
 

@@ -29,6 +29,7 @@ final class Producers {
     private static final int PRODUCERS_MAX = 20_000;
 
     private final Client client;
+    private final Management management;
     private final Map<Long, Line> bySession = new HashMap<>();
 
     /**
@@ -57,6 +58,12 @@ final class Producers {
     Producers(Client client) {
         this.client = client;
         common = client.queues().sender(0);
+        management = new Management(client.queues());
+    }
+
+    /** Completes when all sends are stored or answered, for a client that is leaving. */
+    CompletionStage<Void> finish() {
+        return client.queues().finishSends().thenCompose(_ -> management.whenIdle());
     }
 
     /** Returns the sender whose earlier sends a command of a session must follow. */
@@ -67,7 +74,7 @@ final class Producers {
 
     CompletionStage<Void> add(ProducerInfo info) {
         List<QueueAddress> targets =
-                info.getDestination() == null
+                info.getDestination() == null || Management.isDestination(info.getDestination())
                         ? List.of()
                         : Addresses.targetsOf(info.getDestination());
         if (info.getWindowSize() > 0) {
@@ -104,6 +111,11 @@ final class Producers {
     }
 
     private CompletionStage<Void> store(Message message, @Nullable Work work) {
+        if (Management.isDestination(message.getDestination())) {
+            ProducerId producer = message.getProducerId();
+            return orderOf(producer == null ? null : producer.getSessionId())
+                    .call(null, message.getSize(), () -> management.answer(message));
+        }
         List<QueueMessage> copies = Messages.decode(message);
         if (work != null) {
             return work.transaction.send(copies);

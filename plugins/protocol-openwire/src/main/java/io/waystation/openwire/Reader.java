@@ -7,11 +7,11 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.concurrent.CompletionStage;
 
-/** A consumer or a browser. */
+/** A consumer, a browser or a watch of destinations. */
 interface Reader {
     CompletionStage<Void> opened();
 
-    /** Returns the destination that the reader takes messages from; null for a browser. */
+    /** Returns the destination that the reader takes messages from; null if it takes none. */
     @Nullable QueueAddress consumed();
 
     /** Handles an acknowledgement, which may belong to a transaction. */

@@ -10,7 +10,9 @@ import org.apache.activemq.artemis.core.config.impl.ConfigurationImpl;
 import org.apache.activemq.artemis.core.server.ActiveMQServers;
 import org.apache.activemq.artemis.core.settings.impl.AddressSettings;
 import org.apache.activemq.artemis.jms.client.ActiveMQJMSConnectionFactory;
+import org.apache.activemq.broker.BrokerPlugin;
 import org.apache.activemq.broker.BrokerService;
+import org.apache.activemq.plugin.StatisticsBrokerPlugin;
 import org.apache.qpid.jms.JmsConnectionFactory;
 import org.junit.jupiter.api.Assumptions;
 
@@ -26,7 +28,9 @@ import javax.jms.XAConnectionFactory;
  */
 @SuppressWarnings("ImmutableEnumChecker") // Each constant starts its broker once.
 public enum Peer {
-    /** ActiveMQ Classic with the scheduler. Virtual topics are enabled by default. */
+    /**
+     * ActiveMQ Classic with the scheduler and statistics. Virtual topics are enabled by default.
+     */
     ACTIVEMQ {
         @Override
         void start() throws Exception {
@@ -35,6 +39,7 @@ public enum Peer {
             broker.setPersistent(false);
             broker.setUseJmx(false);
             broker.setSchedulerSupport(true);
+            broker.setPlugins(new BrokerPlugin[] {new StatisticsBrokerPlugin()});
             broker.setDataDirectory("target/activemq");
             var connector = broker.addConnector("tcp://127.0.0.1:0");
             broker.start();

@@ -9,9 +9,11 @@ import io.waystation.broker.jms.queue.DestinationStorage;
 import io.waystation.broker.jms.queue.DestinationSweeper;
 import io.waystation.broker.jms.queue.IdleDestinations;
 import io.waystation.broker.jms.queue.IndexBackfill;
+import io.waystation.broker.jms.queue.Measurement;
 import io.waystation.broker.jms.queue.QueueStore;
 import io.waystation.broker.jms.queue.QueueSweeper;
 import io.waystation.broker.jms.queue.Reply;
+import io.waystation.broker.jms.request.Caller;
 import io.waystation.broker.jms.request.JmsRequest;
 import io.waystation.broker.jms.session.ClientRequests;
 import io.waystation.broker.jms.store.BackgroundReads;
@@ -160,11 +162,24 @@ final class JmsMaster {
                 () -> {
                     if (request.operation() == JmsOperation.MANAGE) {
                         admin.execute(request.caller(), request.fields(), reply);
+                    } else if (request.operation() == JmsOperation.MEASURE) {
+                        reply.with(() -> measure(request));
                     } else {
                         clients.execute(request, reply);
                     }
                 });
         rows.checkpoint();
+    }
+
+    private JmsFields measure(JmsRequest request) {
+        Caller caller = request.caller();
+        return new Measurement(store)
+                .pageForClient(
+                        request.fields(),
+                        each ->
+                                each.address().isTemporary()
+                                        ? caller.mayActFor(each.quota().user())
+                                        : caller.mayUse(each.address()));
     }
 
     private void attempt(Call call, Runnable step) {
@@ -190,6 +205,7 @@ final class JmsMaster {
         if (operation == JmsOperation.BROWSE
                 || operation == JmsOperation.READ_CHUNK
                 || operation == JmsOperation.MANAGE
+                || operation == JmsOperation.MEASURE
                 || operation == JmsOperation.XA_RECOVER) {
             waitingReads++;
             rows.afterCommit(() -> {

@@ -76,6 +76,15 @@ final class Calls {
         return features.isEnabled(FeatureLevel.V7);
     }
 
+    /** Throws if the master may still run a release that lacks a feature. */
+    void requireLevel7(String feature) {
+        if (!features.isEnabled(FeatureLevel.V7)) {
+            throw new ProtocolException(
+                    ProtocolException.Reason.UNSUPPORTED,
+                    feature + " needs feature level 7. Finalize the cluster's upgrade");
+        }
+    }
+
     long nextNumber() {
         return ++lastNumber;
     }

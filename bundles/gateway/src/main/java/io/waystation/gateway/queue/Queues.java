@@ -10,6 +10,7 @@ import io.waystation.spi.protocol.queue.QueueAddress;
 import io.waystation.spi.protocol.queue.QueueBranches;
 import io.waystation.spi.protocol.queue.QueueConnection;
 import io.waystation.spi.protocol.queue.QueueConsumer;
+import io.waystation.spi.protocol.queue.QueueFigures;
 import io.waystation.spi.protocol.queue.QueueListener;
 import io.waystation.spi.protocol.queue.QueueLogin;
 import io.waystation.spi.protocol.queue.QueueSender;
@@ -262,6 +263,11 @@ public final class Queues implements QueueConnection {
         return calls.run(
                 "browse",
                 () -> new Browsing(calls, inbox).page(Envelopes.address(queue), selector, cursor));
+    }
+
+    @Override
+    public CompletionStage<List<QueueFigures>> measure(QueueAddress pattern, boolean withAge) {
+        return calls.run("measure", () -> new Measuring(calls, pattern, withAge).readFrom(0));
     }
 
     @Override

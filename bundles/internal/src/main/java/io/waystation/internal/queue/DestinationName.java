@@ -55,8 +55,8 @@ public record DestinationName(List<QueueAddress> parts, Map<String, String> opti
                         Reason.UNSUPPORTED,
                         "The destination "
                                 + part.name()
-                                + " is not supported: there are no advisory, statistics or"
-                                + " scheduler destinations");
+                                + " is not supported. The manual lists the advisory and management"
+                                + " destinations that OpenWire clients can use");
             }
         }
         return new DestinationName(

@@ -305,6 +305,9 @@ public final class JmsField<T> {
      */
     public static final JmsField<Long> PURGED_UNTIL = define(132, "PURGED_UNTIL", FieldType.LONG);
 
+    /** True if {@link #FIGURES} must include the age, for which the broker may read its store. */
+    public static final JmsField<Boolean> WITH_AGE = define(150, "WITH_AGE", FieldType.FLAG);
+
     /** In an envelope, the name of the protocol that can read {@link #ORIGINAL}. */
     public static final JmsField<String> PROTOCOL = define(17, "PROTOCOL", FieldType.TEXT);
 

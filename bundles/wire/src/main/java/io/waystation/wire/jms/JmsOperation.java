@@ -257,9 +257,24 @@ public enum JmsOperation {
      * only delivery ids of eight bytes each, which the client also sends in {@link #ACKNOWLEDGE}.
      * If the connection ends first, the broker acknowledges those that it still holds.
      */
-    OPEN_ACKNOWLEDGEMENTS(21031, false);
+    OPEN_ACKNOWLEDGEMENTS(21031, false),
 
-    private static final JmsOperation[] ALL = values();
+    /**
+     * Reads a page of the destinations that match the {@linkplain DestinationPattern pattern} in
+     * {@code DESTINATION}, and that the user may send to or read; of the temporary ones, his own.
+     * The request may have {@code CURSOR} and {@code WITH_AGE}. The response has {@code ITEMS},
+     * each with {@code DESTINATION} and {@code FIGURES}, and the {@code CURSOR} of the next page
+     * unless the end was reached. Feature level 7.
+     */
+    MEASURE(21045, false);
+
+    private static final JmsOperation[] BY_CODE = new JmsOperation[100];
+
+    static {
+        for (JmsOperation operation : values()) {
+            BY_CODE[operation.code - CONNECT.code] = operation;
+        }
+    }
 
     private final int code;
     private final boolean isSequenced;
@@ -272,10 +287,10 @@ public enum JmsOperation {
     /** Returns the operation with a request code, or null if there is none. */
     public static @Nullable JmsOperation of(int code) {
         int index = code - CONNECT.code;
-        return index >= 0 && index < ALL.length ? ALL[index] : null;
+        return index >= 0 && index < BY_CODE.length ? BY_CODE[index] : null;
     }
 
-    /** Returns the remoting request code. Codes are consecutive in declaration order. */
+    /** Returns the remoting request code. */
     public int code() {
         return code;
     }

@@ -40,11 +40,16 @@ public final class Addresses {
         if (destination == null || destination.getPhysicalName() == null) {
             throw new ProtocolException(Reason.DESTINATION_INVALID, "The destination is missing");
         }
+        return DestinationName.parse(asWritten(destination)).parts();
+    }
+
+    /** Returns the kind and the name of a destination that has one, without interpreting it. */
+    public static QueueAddress asWritten(ActiveMQDestination destination) {
         Kind kind =
                 destination.isTemporary()
                         ? (destination.isQueue() ? Kind.TEMPORARY_QUEUE : Kind.TEMPORARY_TOPIC)
                         : (destination.isQueue() ? Kind.QUEUE : Kind.TOPIC);
-        return DestinationName.parse(new QueueAddress(kind, destination.getPhysicalName())).parts();
+        return new QueueAddress(kind, destination.getPhysicalName());
     }
 
     public static ActiveMQDestination toOpenWire(QueueAddress address) {

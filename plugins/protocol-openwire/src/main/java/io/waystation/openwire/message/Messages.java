@@ -55,7 +55,17 @@ public final class Messages {
 
     /** Returns a copy for each part of the message's destination. */
     public static List<QueueMessage> decode(Message message) {
-        List<QueueAddress> targets = Addresses.targetsOf(message.getDestination());
+        return decode(message, Addresses.targetsOf(message.getDestination()));
+    }
+
+    /**
+     * Returns a request to the broker itself, with its destination as the client has written it.
+     */
+    public static QueueMessage decodeRequest(Message message) {
+        return decode(message, List.of(Addresses.asWritten(message.getDestination()))).getFirst();
+    }
+
+    private static List<QueueMessage> decode(Message message, List<QueueAddress> targets) {
         try {
             Function<QueueAddress, QueueMessage.Builder> withBody = Bodies.decode(message);
             Map<String, @Nullable Object> properties = propertiesOf(message);

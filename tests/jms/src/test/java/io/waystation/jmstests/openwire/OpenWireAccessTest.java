@@ -1,7 +1,10 @@
 package io.waystation.jmstests.openwire;
 
+import static io.waystation.jmstests.openwire.ClassicMonitoringTest.ask;
+import static io.waystation.jmstests.openwire.ClassicMonitoringTest.sizes;
 import static io.waystation.system.server.NodeKind.WARM;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -13,18 +16,24 @@ import io.waystation.system.drill.TestCluster;
 import jakarta.jms.Connection;
 import jakarta.jms.Destination;
 import jakarta.jms.JMSSecurityException;
+import jakarta.jms.MapMessage;
 import jakarta.jms.Message;
 import jakarta.jms.Queue;
 import jakarta.jms.Session;
+import jakarta.jms.TemporaryTopic;
 
 import org.apache.activemq.ActiveMQConnection;
 import org.apache.activemq.ActiveMQConnectionFactory;
+import org.apache.activemq.advisory.DestinationSource;
 import org.apache.activemq.command.ActiveMQQueue;
+import org.apache.activemq.command.ActiveMQTempQueue;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /** Tests client users and their permissions. */
 class OpenWireAccessTest {
@@ -87,6 +96,7 @@ class OpenWireAccessTest {
                 OpenWireFixture.expect(
                         session.createConsumer(order.getJMSReplyTo()), "pooled", "new");
                 destroyAndUndelete(factory, api, session, orders);
+                monitorWithinRights(factory, api);
                 api.delete("/client-users/shop-user");
                 plugins.cluster()
                         .await(
@@ -126,6 +136,61 @@ class OpenWireAccessTest {
         api.post("/deleted/JMS_QUEUE/undelete", Map.of("name", "ORDERS"));
 
         OpenWireFixture.expect(shop.createConsumer(orders), "kept");
+    }
+
+    /** The user may only read ORDERS, and only write to OUT.MINE. */
+    private static void monitorWithinRights(ActiveMQConnectionFactory factory, ApiClient api)
+            throws Exception {
+        Map<String, String> rights = Map.of("ORDERS", "SUB", "OUT.>", "PUB", "OUT.SECRET", "DENY");
+        api.post(
+                "/client-users",
+                Map.of("accessKey", "watch-user", "secretKey", SECRET, "queues", rights));
+        List.of("queues/OUT.MINE", "queues/OUT.SECRET", "queues/OTHER", "topics/OUT.MINE")
+                .forEach(path -> api.put("/jms/" + path, Map.of()));
+        try (Connection connection = factory.createConnection("watch-user", SECRET);
+                Connection boss = factory.createConnection("boss-user", SECRET)) {
+            connection.start();
+            Session session = connection.createSession();
+            Session other = boss.createSession();
+            other.createProducer(other.createQueue("OUT.SECRET")).send(other.createMessage());
+            other.createTemporaryQueue();
+            String prefix = "ActiveMQ.Statistics.Destination.";
+
+            assertEquals(
+                    Set.of("queue://ORDERS", "queue://OUT.MINE"),
+                    sizes(session, session.createQueue(prefix + ">")).keySet());
+            for (String hidden : List.of("OUT.SECRET", "topic://>", "temp-topic://>")) {
+                assertEquals(Map.of(), sizes(session, session.createQueue(prefix + hidden)));
+            }
+            Queue broker = session.createQueue("ActiveMQ.Statistics.Broker");
+            Message request = session.createMessage();
+            MapMessage total = (MapMessage) OpenWireFixture.next(ask(session, broker, request));
+            assertEquals(
+                    sizes(session, session.createQueue(prefix + "ORDERS")).get("queue://ORDERS"),
+                    total.getLong("size"));
+            request.setJMSReplyTo(session.createQueue("OUT.SECRET"));
+            assertThrows(
+                    JMSSecurityException.class, () -> session.createProducer(broker).send(request));
+
+            DestinationSource source = ((ActiveMQConnection) connection).getDestinationSource();
+            // The advisories of a session arrive in order, and the last one lists this topic.
+            TemporaryTopic last = session.createTemporaryTopic();
+            Awaitility.await().until(() -> source.getTemporaryTopics().contains(last));
+            assertEquals(
+                    Set.of(new ActiveMQQueue("ORDERS"), new ActiveMQQueue("OUT.MINE")),
+                    source.getQueues());
+            assertEquals(Set.of(), source.getTopics());
+            String id =
+                    ((ActiveMQConnection) connection)
+                            .getConnectionInfo()
+                            .getConnectionId()
+                            .getValue();
+            assertEquals(
+                    Set.of(id),
+                    source.getTemporaryQueues().stream()
+                            .map(ActiveMQTempQueue::getConnectionId)
+                            .collect(Collectors.toSet()));
+        }
     }
 
     /** Spring's {@code JmsTemplate} sends on another connection than its listener receives. */

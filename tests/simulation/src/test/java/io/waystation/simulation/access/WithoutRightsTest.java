@@ -77,6 +77,9 @@ final class WithoutRightsTest {
                     + " DELETE_DESTINATION FLOW RECALL CLOSE_CONSUMER ACKNOWLEDGE SETTLE ROLLBACK"
                     + " XA_START XA_END XA_PREPARE XA_COMMIT XA_ROLLBACK XA_FORGET XA_RECOVER";
 
+    /** It answers with the user's own part, which is empty. */
+    private static final String FILTERED_JMS = " MEASURE";
+
     /** They come before the sign-in, or concern only the caller's own session. */
     private static final String ROUTES_WITHOUT_ACTION =
             "post /set-up post /session delete /session get /openapi.json";
@@ -154,7 +157,7 @@ final class WithoutRightsTest {
             response.release();
             channel.close();
         }
-        assertOpen(OWN_JMS_STATE, open);
+        assertOpen(OWN_JMS_STATE + FILTERED_JMS, open);
     }
 
     @Test

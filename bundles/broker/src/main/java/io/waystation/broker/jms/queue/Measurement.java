@@ -1,5 +1,7 @@
 package io.waystation.broker.jms.queue;
 
+import io.waystation.wire.jms.DestinationPattern;
+import io.waystation.wire.jms.JmsAddress;
 import io.waystation.wire.jms.JmsField;
 import io.waystation.wire.jms.JmsFields;
 import io.waystation.wire.jms.JmsFigures;
@@ -7,6 +9,8 @@ import io.waystation.wire.jms.JmsFigures;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Measures destinations for one request, within one {@link WorkBudget}. It writes nothing, and
@@ -42,7 +46,7 @@ public final class Measurement {
                         .with(JmsField.CURSOR, destination.id());
             }
             visited += Math.max(1, destination.subscriptions.size());
-            JmsFigures figures = figuresOf(destination);
+            JmsFigures figures = figuresOf(destination, true);
             if (destination.address().isTemporary()) {
                 temporaries = temporaries.plus(figures);
             } else {
@@ -52,13 +56,53 @@ public final class Measurement {
         return temporaries.plus(catalog.temporaries.retired).toFields().with(JmsField.ITEMS, items);
     }
 
-    private JmsFigures figuresOf(Destination destination) {
+    /**
+     * Returns the response to {@link io.waystation.wire.jms.JmsOperation#MEASURE}. It does not tell
+     * a missing destination from one that the client may not see.
+     */
+    public JmsFields pageForClient(JmsFields request, Predicate<Destination> isVisible) {
+        JmsAddress asked = request.get(JmsField.DESTINATION);
+        DestinationPattern pattern = DestinationPattern.parse(asked.name());
+        Collection<Destination> remaining =
+                DestinationPattern.hasWildcard(asked.name())
+                        ? store.catalog().destinationsFrom(request.get(JmsField.CURSOR, 0L))
+                        : Stream.ofNullable(store.catalog().find(asked)).toList();
+        List<JmsFields> items = new ArrayList<>();
+        JmsFields page = new JmsFields();
+        int visited = 0;
+        for (Destination destination : remaining) {
+            if (visited++ >= PAGE_SIZE || budget.isSpent()) {
+                page.with(JmsField.CURSOR, destination.id());
+                break;
+            }
+            JmsAddress address = destination.address();
+            if (address.kind() == asked.kind()
+                    && isPlain(address.name())
+                    && pattern.matches(address.name())
+                    && isVisible.test(destination)) {
+                visited += Math.max(0, destination.subscriptions.size() - 1);
+                items.add(
+                        figuresOf(destination, request.is(JmsField.WITH_AGE))
+                                .toFields()
+                                .with(JmsField.DESTINATION, address));
+            }
+        }
+        return page.with(JmsField.ITEMS, items);
+    }
+
+    /** The topic of a wildcard or composite subscription names others, which have other rules. */
+    private static boolean isPlain(String name) {
+        return !name.contains(",") && !DestinationPattern.hasWildcard(name);
+    }
+
+    private JmsFigures figuresOf(Destination destination, boolean withAge) {
         JmsFigures retired = destination.gauge.retired;
         long enqueued = retired.enqueued();
         long expired = retired.expired();
         long deadLettered = retired.deadLettered();
         long dropped = retired.dropped();
         long depth = 0;
+        long held = 0;
         long scheduled = 0;
         long consumers = 0;
         for (Subscription subscription : destination.subscriptions) {
@@ -69,11 +113,15 @@ public final class Measurement {
                 deadLettered += counters.deadLettered;
                 dropped += counters.dropped;
                 depth += counters.depth;
+                held += subscription.delivering();
                 scheduled += counters.scheduled;
                 consumers += subscription.consumers;
             }
         }
-        long ageMs = depth == 0 ? 0 : oldestAgeMs(destination, enqueued - depth, scheduled > 0);
+        long ageMs = depth == 0 ? 0 : JmsFigures.UNKNOWN_AGE;
+        if (depth > 0 && withAge) {
+            ageMs = oldestAgeMs(destination, enqueued - depth, scheduled > 0);
+        }
         return new JmsFigures(
                         depth,
                         ageMs,
@@ -83,6 +131,7 @@ public final class Measurement {
                         deadLettered,
                         destination.gauge.isDeadLetterQueue(
                                 destination.address(), store.catalog().policies()))
+                .plusStates(held, scheduled)
                 .plusLosses(dropped, retired.evicted())
                 .plusRepeats(retired.repeats())
                 .plusRefused(retired.refused());

@@ -30,6 +30,13 @@ public record Caller(@Nullable ClientRights rights) {
         }
     }
 
+    /** Returns whether the caller may send to a permanent destination, or read it. */
+    public boolean mayUse(JmsAddress address) {
+        return rights == null
+                || rights.isAdministrator()
+                || rights.topics().ofJms(address.isQueue(), address.name()) != Permission.DENY;
+    }
+
     public void requireAdministrator() {
         if (rights != null && !rights.isAdministrator()) {
             throw JmsError.SECURITY.exception("Client user " + user() + " is not an administrator");

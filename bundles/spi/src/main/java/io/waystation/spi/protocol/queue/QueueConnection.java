@@ -135,6 +135,14 @@ public interface QueueConnection {
     CompletionStage<Page> browse(QueueAddress queue, String selector, OptionalLong cursor);
 
     /**
+     * Returns the destinations that match a name with wildcards, and that the user may send to or
+     * read; of the temporary ones, his own. They are not all measured at the same moment.
+     *
+     * @param withAge whether to find the oldest messages, which costs the master more
+     */
+    CompletionStage<List<QueueFigures>> measure(QueueAddress pattern, boolean withAge);
+
+    /**
      * Returns the request that resumes a durable subscription. It fails with {@code
      * DESTINATION_INVALID} if there is none.
      *
