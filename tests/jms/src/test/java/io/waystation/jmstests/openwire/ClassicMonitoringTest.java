@@ -181,7 +181,8 @@ class ClassicMonitoringTest extends OpenWireFixture {
         send(added, "1");
         watcher.destroyDestination((ActiveMQQueue) queue);
 
-        assertEquals(Set.of("+" + added, "-" + queue), Set.of(next(events), next(events)));
+        String first = next(events);
+        assertEquals(Set.of("+" + added, "-" + queue), Set.of(first, next(events)));
         assertFalse(source.getQueues().contains((ActiveMQQueue) queue));
         source.stop();
     }

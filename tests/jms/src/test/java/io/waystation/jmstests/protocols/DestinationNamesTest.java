@@ -67,7 +67,7 @@ class DestinationNamesTest {
 
     @ParameterizedTest
     @CsvSource({
-        "ActiveMQ.Statistics.Broker, note, ActiveMQ.Statistics.Broker is not supported",
+        "ActiveMQ.Statistics.Subscription, note, Statistics.Subscription is not supported",
         "ActiveMQ.Scheduler.Management, note, ActiveMQ.Scheduler.Management is not supported",
         "A.*, note, cannot be sent to a wildcard",
         "A, AMQ_SCHEDULED_CRON, AMQ_SCHEDULED_CRON is not supported",
