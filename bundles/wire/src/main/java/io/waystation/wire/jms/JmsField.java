@@ -309,6 +309,9 @@ public final class JmsField<T> {
     public static final JmsField<long[]> SCHEDULED_ROW =
             define(160, "SCHEDULED_ROW", FieldType.LONGS);
 
+    /** True if {@link #FIGURES} must include the age, for which the broker may read its store. */
+    public static final JmsField<Boolean> WITH_AGE = define(150, "WITH_AGE", FieldType.FLAG);
+
     /** In an envelope, the name of the protocol that can read {@link #ORIGINAL}. */
     public static final JmsField<String> PROTOCOL = define(17, "PROTOCOL", FieldType.TEXT);
 
