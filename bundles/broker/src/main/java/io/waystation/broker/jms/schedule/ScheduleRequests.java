@@ -170,10 +170,8 @@ public final class ScheduleRequests {
         }
 
         private ScheduleScan scan() {
-            JobId only =
-                    arguments.get(JmsCommand.JOB_ID) instanceof Object id
-                            ? JobId.parse(id.toString())
-                            : null;
+            Object id = arguments.get(JmsCommand.JOB_ID);
+            JobId only = id == null ? null : JobId.parse(id.toString());
             long fromMs = Math.max(time(JmsCommand.FROM_MS, 0), store.clock().wallMs());
             long toMs = time(JmsCommand.TO_MS, Long.MAX_VALUE);
             if (only != null) {
