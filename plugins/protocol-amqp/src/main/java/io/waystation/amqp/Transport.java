@@ -10,6 +10,7 @@ import io.waystation.amqp.codec.Value;
 import io.waystation.amqp.codec.ValueWriter;
 import io.waystation.spi.protocol.ClientConnection;
 import io.waystation.spi.protocol.ProtocolException;
+import io.waystation.spi.protocol.WebSocketBinding;
 
 import org.apache.qpid.protonj2.buffer.ProtonBuffer;
 import org.apache.qpid.protonj2.buffer.impl.ProtonByteArrayBuffer;
@@ -31,6 +32,7 @@ import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -58,6 +60,10 @@ final class Transport implements Frames.Listener {
     /** Every client accepts a frame of 512 bytes. */
     private static final int REASON_BYTES_MAX = 400;
 
+    /** The standard's name, and those of its drafts, which rhea's examples offer. */
+    private static final WebSocketBinding WEB_SOCKET =
+            new WebSocketBinding("AMQP 1.0", List.of("amqp", "AMQPWSB10", "binary"), false);
+
     final Frames frames;
     final FrameRules rules = new FrameRules();
 
@@ -73,6 +79,7 @@ final class Transport implements Frames.Listener {
         this.onStart = onStart;
         channel = connection.transport(Channel.class);
         frames = new Frames(connection, this);
+        connection.acceptWebSocket(WEB_SOCKET);
         channel.pipeline().addLast(new FlushConsolidationHandler(FLUSHES_MAX, true));
         channel.closeFuture().addListener(_ -> stop());
     }
@@ -82,10 +89,7 @@ final class Transport implements Frames.Listener {
         boolean hasSasl = Arrays.equals(header, SASL_HEADER);
         if (!hasSasl && !Arrays.equals(header, PLAIN_HEADER)) {
             channel.writeAndFlush(Unpooled.wrappedBuffer(SASL_HEADER));
-            reject(
-                    "the client uses "
-                            + protocolOf(header)
-                            + ", but this port serves AMQP 1.0 over TCP");
+            reject("the client uses " + protocolOf(header) + ", but this port serves AMQP 1.0");
             return;
         }
         Engine created =
@@ -111,8 +115,6 @@ final class Transport implements Frames.Listener {
             return header[5] == 0 && header[6] == 9
                     ? "AMQP 0-9-1, as RabbitMQ's clients do"
                     : "another version of AMQP";
-        } else if (start.startsWith("GET ")) {
-            return "WebSocket or HTTP";
         }
         return start.charAt(0) == 0x10 && start.contains("MQ") ? "MQTT" : "another protocol";
     }

@@ -184,8 +184,9 @@ class MutatedFramesTest {
                         (_, method, arguments) -> {
                             if (method.getName().equals("transport")) {
                                 return channel;
+                            } else if (method.getName().equals("readFrames")) {
+                                decoder.set(arguments[1]);
                             }
-                            decoder.set(arguments[1]);
                             return reader;
                         });
         var _ = new Transport(connection, null, this::openEverything);

@@ -156,9 +156,6 @@ final class FrameParser {
     }
 
     private static ProtocolException unknownCommand(String start) {
-        if (start.startsWith("GET ")) {
-            return Frame.unsupported("STOMP over WebSocket");
-        }
         return start.contains("MQTT")
                 ? Frame.unsupported("MQTT")
                 : Frame.invalid("The frame does not begin with a command of STOMP");

@@ -8,6 +8,7 @@ import io.waystation.spi.protocol.ConnectionListener;
 import io.waystation.spi.protocol.FrameReader;
 import io.waystation.spi.protocol.ProtocolException;
 import io.waystation.spi.protocol.RequestSignature;
+import io.waystation.spi.protocol.WebSocketBinding;
 import io.waystation.spi.protocol.queue.QueueConnection;
 import io.waystation.spi.protocol.queue.QueueListener;
 import io.waystation.spi.protocol.queue.QueueLogin;
@@ -18,6 +19,7 @@ import org.slf4j.LoggerFactory;
 
 import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
+import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -34,6 +36,10 @@ final class StompConnection implements ConnectionListener, QueueListener {
 
     /** A client may miss heartbeats until this many intervals have passed. */
     private static final int SILENT_INTERVALS_MAX = 3;
+
+    private static final WebSocketBinding WEB_SOCKET =
+            new WebSocketBinding(
+                    "STOMP", List.of("v12.stomp", "v11.stomp", "v10.stomp", "stomp"), true);
 
     private final ClientConnection connection;
     private final Channel channel;
@@ -54,6 +60,7 @@ final class StompConnection implements ConnectionListener, QueueListener {
         receipts = new Receipts(outgoing, this::report);
         channel.pipeline().addLast(new FlushConsolidationHandler(FLUSHES_MAX, true));
         reader = connection.readFrames(ByteBuf.class, this::decode);
+        connection.acceptWebSocket(WEB_SOCKET);
     }
 
     private void decode(ByteBuf in) {

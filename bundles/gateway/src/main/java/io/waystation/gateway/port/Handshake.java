@@ -18,7 +18,7 @@ final class Handshake extends ByteToMessageDecoder {
     private static final int TLS_HANDSHAKE = 0x16;
 
     /** How long a client that does not read can delay the closing of its connection. */
-    private static final long CLOSE_NOTIFY_MS = 250;
+    static final long CLOSE_NOTIFY_MS = 250;
 
     private final PortTls tls;
     private final List<String> applicationProtocols;

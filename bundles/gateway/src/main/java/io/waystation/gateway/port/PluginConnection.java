@@ -17,6 +17,7 @@ import io.waystation.spi.protocol.ClientSession;
 import io.waystation.spi.protocol.ConnectionListener;
 import io.waystation.spi.protocol.FrameReader;
 import io.waystation.spi.protocol.RequestSignature;
+import io.waystation.spi.protocol.WebSocketBinding;
 import io.waystation.spi.protocol.queue.QueueConnection;
 import io.waystation.spi.protocol.queue.QueueListener;
 import io.waystation.spi.protocol.queue.QueueLogin;
@@ -401,6 +402,19 @@ final class PluginConnection extends ChannelDuplexHandler implements ClientConne
                     "The buffer is the node's io.netty.buffer.ByteBuf, not " + type.getName());
         }
         return pace(in -> decoder.accept(type.cast(in))).reader;
+    }
+
+    @Override
+    public void acceptWebSocket(WebSocketBinding binding) {
+        if (client == null) {
+            throw new IllegalStateException("A WebSocket needs readFrames");
+        }
+        WebSocketUpgrade upgrade =
+                new WebSocketUpgrade(
+                        binding,
+                        sessions::requireKeys,
+                        detail -> closer.announce(CloseReason.VIOLATION, detail));
+        channel.pipeline().addBefore(Objects.requireNonNull(context).name(), null, upgrade);
     }
 
     private QueueClient pace(Consumer<ByteBuf> decoder) {

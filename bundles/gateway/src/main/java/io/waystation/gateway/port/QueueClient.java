@@ -163,6 +163,10 @@ final class QueueClient extends ChannelDuplexHandler {
      */
     private void linger(NioSocketChannel socket) {
         isLingering = true;
+        WebSocketStream.endOutput(socket).addListener(_ -> shutDownOutput(socket));
+    }
+
+    private static void shutDownOutput(NioSocketChannel socket) {
         SslHandler tls = socket.pipeline().get(SslHandler.class);
         (tls == null ? socket.newSucceededFuture() : tls.closeOutbound())
                 .addListener(_ -> socket.shutdownOutput());

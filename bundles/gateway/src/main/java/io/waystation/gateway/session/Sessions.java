@@ -30,6 +30,11 @@ public final class Sessions {
     private static final int CALLS_MAX = 16_384;
     private static final int CLIENT_ID_CHARS_MAX = 255;
 
+    private static final String KEYS_NEEDED =
+            "A WebSocket client that sends an Origin header, as every web page does, must log in"
+                + " with the access key and secret key of a client user, even if access control is"
+                + " off. Create one with 'waystation client-user create'";
+
     private final NodeView node;
     private final Caller caller;
     private final ConnectionCertificate certificate;
@@ -46,6 +51,7 @@ public final class Sessions {
     /** The access of a connection that has logged in to the queues. */
     private @Nullable MasterAccess login;
 
+    private boolean needsKeys;
     private boolean isDraining;
     private boolean isClosed;
 
@@ -67,6 +73,14 @@ public final class Sessions {
 
     public ConnectionCertificate certificate() {
         return certificate;
+    }
+
+    /**
+     * Admits only a client user's keys from now on, because the client may be a web page. A browser
+     * lends its place in the network and its certificate to the pages of any site.
+     */
+    public void requireKeys() {
+        needsKeys = true;
     }
 
     /** Implements {@link io.waystation.spi.protocol.ClientConnection#session}. */
@@ -94,8 +108,22 @@ public final class Sessions {
         if (isClosed) {
             throw new ProtocolException(Reason.UNAVAILABLE, "the connection is closed");
         }
+        if (needsKeys) {
+            return userOfKeys(signature);
+        }
         ClientRights user = certificate.user(signature);
         return user == null ? authenticate(signature) : user;
+    }
+
+    private ClientRights userOfKeys(@Nullable RequestSignature signature) {
+        ClientRights user = signature == null ? null : authenticate(signature);
+        if (user == null) {
+            throw new ProtocolException(
+                    Reason.UNAUTHENTICATED, node.access().lockout().orElse(KEYS_NEEDED));
+        }
+        // The certificate can still refuse. Its reason may name its user, so the keys come first.
+        ClientRights _ = certificate.user(signature);
+        return user;
     }
 
     private Session find(String clientId, @Nullable RequestSignature signature) {
@@ -249,7 +277,9 @@ public final class Sessions {
 
     /** Returns what a login needs now. */
     public Authentication authentication() {
-        if (certificate.identifiesUser()) {
+        if (needsKeys) {
+            return Authentication.SIGNATURE;
+        } else if (certificate.identifiesUser()) {
             return Authentication.CERTIFICATE;
         }
         return node.access().rules().isOn() ? Authentication.SIGNATURE : Authentication.NONE;

@@ -53,6 +53,17 @@ public interface ClientConnection {
      */
     <T> FrameReader readFrames(Class<T> type, Consumer<T> decoder);
 
+    /**
+     * Lets the client open a WebSocket on the protocol's port. Call it after {@link #readFrames}
+     * and before {@link ProtocolProvider#accept} returns. A client that begins with capital letters
+     * and a space is then taken to speak HTTP. The plugin reads the same bytes as from a socket,
+     * and each buffer that it writes is one message. A client that names an origin, as every web
+     * page does, needs a signature even if access control is off.
+     *
+     * @throws IllegalStateException if the node does not read the plugin's frames
+     */
+    void acceptWebSocket(WebSocketBinding binding);
+
     /** Returns the executor of the connection's thread. May be called on any thread. */
     Executor executor();
 

@@ -38,7 +38,8 @@ final class Connectors {
     }
 
     /** A connector with the protocols that it speaks. Its port is 0 if it is unknown. */
-    private record Connector(Element element, List<Protocol> protocols, int port) {}
+    private record Connector(
+            Element element, List<Protocol> protocols, int port, boolean isWebSocket) {}
 
     private final Report report;
     private final List<Connector> connectors = new ArrayList<>();
@@ -68,12 +69,13 @@ final class Connectors {
                     element,
                     Text.of(
                             "ACTIVEMQ_PROTOCOL",
-                            "Only connectors for OpenWire, AMQP and STOMP over TCP or TLS are"
-                                    + " supported"));
+                            "Only connectors for OpenWire, AMQP and STOMP over TCP, TLS or"
+                                    + " WebSocket are supported"));
             return;
         }
         int port = Integer.parseInt(Objects.requireNonNullElse(uri.group("port"), "0"));
-        connectors.add(new Connector(element, protocols, port > 65_535 ? 0 : port));
+        boolean isWebSocket = uri.group("scheme").startsWith("ws");
+        connectors.add(new Connector(element, protocols, port > 65_535 ? 0 : port, isWebSocket));
         String options = Objects.requireNonNullElse(uri.group("options"), "");
         if (!options.isEmpty()) {
             // A value can be the password of a key store.
@@ -97,7 +99,7 @@ final class Connectors {
         return switch (scheme.replaceFirst("(\\+nio)?(\\+ssl)?$", "")) {
             case "tcp", "nio", "ssl" -> List.of(Protocol.OPENWIRE);
             case "amqp" -> List.of(Protocol.AMQP);
-            case "stomp" -> List.of(Protocol.STOMP);
+            case "stomp", "ws", "wss" -> List.of(Protocol.STOMP);
             case "auto" -> List.of(Protocol.values());
             default -> List.of();
         };
@@ -129,6 +131,14 @@ final class Connectors {
                             "ACTIVEMQ_AUTO",
                             "A port serves one protocol, so AMQP and STOMP clients need their own"
                                     + " ports"));
+        }
+        if (connector.isWebSocket) {
+            differences.add(
+                    Text.of(
+                            "ACTIVEMQ_WEBSOCKET",
+                            "This port serves STOMP, and web pages must log in as a client user."
+                                    + " AMQP over WebSocket needs the plugin protocol-amqp and its"
+                                    + " port. MQTT is not supported"));
         }
         if (connector.port == 0) {
             differences.add(

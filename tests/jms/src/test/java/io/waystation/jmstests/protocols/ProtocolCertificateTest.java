@@ -3,6 +3,7 @@ package io.waystation.jmstests.protocols;
 import static io.waystation.system.server.NodeKind.WARM;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.waystation.apiclient.ApiClient;
@@ -68,7 +69,9 @@ class ProtocolCertificateTest {
         TlsIdentity identity = issuer.issue(company, "shop", List.of(), 50);
         try (ApiClient api = plugins.cluster().administrator()) {
             Map<String, String> rights = Map.of("ORDERS*", "PUB|SUB", "PRICES", "SUB");
-            api.post("/client-users", Map.of("accessKey", "shop", "topics", rights));
+            api.post(
+                    "/client-users",
+                    Map.of("accessKey", "shop", "secretKey", SECRET, "topics", rights));
             api.post(
                     "/client-users",
                     Map.of("accessKey", "boss", "secretKey", SECRET, "administrator", true));
@@ -137,6 +140,30 @@ class ProtocolCertificateTest {
             client.confirm("DISCONNECT", "");
             assertThrows(EOFException.class, client::read);
         }
+    }
+
+    @Test
+    void aCertificateDoesNotLogAWebPageIn() throws Exception {
+        String origin = "Origin: https://other.example";
+        for (String login : List.of("note:no login", "login:shop")) {
+            try (StompClient page =
+                    new StompClient(new WebSocketTunnel(stompSocket(shop), origin))) {
+                page.write("CONNECT", "", login);
+                page.expectError("access key");
+            }
+        }
+        try (StompClient page = new StompClient(new WebSocketTunnel(stompSocket(shop), origin))) {
+            page.write("CONNECT", "", "login:boss", "passcode:wrong");
+            assertFalse(page.expectError("access key").body().contains("shop"));
+        }
+        try (StompClient page =
+                new StompClient(new WebSocketTunnel(stompSocket(anonymous), origin))) {
+            page.write("CONNECT", "", "login:boss", "passcode:" + SECRET);
+            page.expectError("certificate");
+        }
+        Socket page = new WebSocketTunnel(stompSocket(shop), origin);
+        StompClient.connect(page, "1.2", "login:shop", "passcode:" + SECRET).close();
+        StompClient.connect(new WebSocketTunnel(stompSocket(shop)), "1.2").close();
     }
 
     private static Socket stompSocket(SSLContext tls) throws IOException {

@@ -492,7 +492,7 @@ class StompTest {
         "SUBSCRIBE, browser:true, not supported",
         "ACK, note:x, No subscription",
         "PUBLISH, note:x, command",
-        "GET / HTTP/1.1, note:x, WebSocket"
+        "GET / HTTP/1.1, note:x, command"
     })
     void badInputGetsAnErrorAndStoresNothing(String command, String header, String error)
             throws IOException {

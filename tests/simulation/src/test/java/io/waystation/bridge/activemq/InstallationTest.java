@@ -142,6 +142,29 @@ final class InstallationTest {
         assertEquals(List.of(), read.risks());
     }
 
+    @Test
+    void webSocketConnectorsBecomePortsOfStomp() {
+        Installation read =
+                Samples.broker(
+                        """
+                        <transportConnectors>
+                          <transportConnector uri="stomp://0.0.0.0:61613"/>
+                          <transportConnector uri="ws://0.0.0.0:61614"/>
+                          <transportConnector uri="wss://0.0.0.0:61619"/>
+                        </transportConnectors>
+                        """);
+        assertEquals(List.of("protocol-stomp"), read.plugins());
+        assertEquals(
+                List.of(
+                        "2 TAKEN_OVER",
+                        "3 DIFFERENT ACTIVEMQ_WEBSOCKET",
+                        "3 DIFFERENT ACTIVEMQ_PORT",
+                        "4 DIFFERENT ACTIVEMQ_WEBSOCKET",
+                        "4 DIFFERENT ACTIVEMQ_PORT"),
+                Samples.summary(read).stream().filter(row -> !row.startsWith("1 ")).toList());
+        assertTrue(read.items().toString().contains("add stomp@61613,stomp@61614,stomp@61619 to"));
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"tcp://127.0.0.1:61616", "amqp+ssl://0.0.0.0:5671?needClientAuth=true"})
     void aConnectorThatAdmitsFewerClientsIsARisk(String uri) {
