@@ -120,7 +120,7 @@ final class AdminRequests {
             case EFFECTIVE_SETTINGS -> policies.effective(request);
             case LIST_ROUTES -> page(routes.from(cursor), StoredRoute::id, RouteRequests::describe);
             case PUT_ROUTE -> done(() -> routes.put(request));
-            case CHECK_ROUTE -> done(() -> routes.check(request));
+            case CHECK_ROUTE -> done(() -> RouteRequests.check(request, catalog.gate()));
             case DELETE_ROUTE -> done(() -> routes.delete(request));
             case LIST_SUBSCRIPTIONS ->
                     page(

@@ -7,6 +7,7 @@ import io.waystation.broker.group.jms.JmsPorts;
 import io.waystation.broker.group.retention.TrimHold;
 import io.waystation.broker.jms.queue.WorkBudget;
 import io.waystation.broker.jms.request.JmsRequest;
+import io.waystation.broker.jms.store.FeatureGate;
 import io.waystation.broker.jms.store.Rows;
 import io.waystation.broker.jms.store.Table;
 import io.waystation.internal.access.ClientAccess;
@@ -33,8 +34,8 @@ import java.util.stream.Stream;
 
 /**
  * Runs JMS on one broker group. Requests that arrive together are executed as one batch, called a
- * <em>turn</em>, on the group's executor, and share a log entry. A group that never receives a
- * request stores nothing.
+ * <em>turn</em>, on the group's executor, and share a log entry. A group that receives no request
+ * other than a preview stores nothing.
  *
  * <p>All write failures are handled in the same way: the in-memory state is dropped and reloaded,
  * and clients reconnect exactly as after a failover.
@@ -176,6 +177,7 @@ public final class JmsService {
         } else if (isLogSettled) {
             guarded(this::load);
         } else {
+            servePreviews();
             awaitLoad();
         }
         endTurn();
@@ -224,12 +226,30 @@ public final class JmsService {
         }
     }
 
+    /** A preview must not create the state, which makes this group the JMS home for good. */
+    private void servePreviews() {
+        while (!hasState
+                && !inbox.isEmpty()
+                && RouteRequests.isOfPreview(inbox.element().request)) {
+            Call call = inbox.remove();
+            try {
+                FeatureGate gate = new FeatureGate(environment.features(), log);
+                call.succeed(RouteRequests.executeWithoutState(call.request, gate));
+            } catch (WireException e) {
+                call.fail(e);
+            }
+        }
+    }
+
     /**
      * Requests loading of the JMS state if it is needed. Loading starts only after all earlier JMS
      * log entries have been committed or discarded.
      */
     private void awaitLoad() {
-        boolean isNeeded = hasState || !inbox.isEmpty();
+        boolean isNeeded =
+                hasState
+                        || inbox.stream()
+                                .anyMatch(call -> !RouteRequests.isOfPreview(call.request));
         if (isLoading || !isNeeded || environment.clock().monotonicNs() - reloadAtNs < 0) {
             return;
         }

@@ -5,11 +5,10 @@ import io.waystation.broker.jms.policy.Policies;
 import io.waystation.broker.jms.policy.Policy;
 import io.waystation.broker.jms.queue.Catalog;
 import io.waystation.broker.jms.queue.Destination;
-import io.waystation.wire.CodedMessage;
 import io.waystation.wire.jms.JmsAddress;
-import io.waystation.wire.jms.JmsError;
 import io.waystation.wire.jms.JmsField;
 import io.waystation.wire.jms.JmsFields;
+import io.waystation.wire.jms.PolicyRules;
 
 import org.jspecify.annotations.Nullable;
 
@@ -41,14 +40,7 @@ final class PolicyRequests {
                 new LinkedHashMap<>(request.get(JmsField.PROPERTIES));
         settings.remove(PATTERN);
         Policy policy = Policy.parse(pattern(request), settings);
-        if (policy.needsLevel7() && !catalog.gate().isOpenForLevel7()) {
-            throw JmsError.INVALID_REQUEST.exception(
-                    CodedMessage.of(
-                            "JMS_POLICY_LEVEL",
-                            "A policy with messageOrder, expiredNonPersistent, queue:// or topic://"
-                                + " requires feature level 7 at every site. Upgrade all nodes, then"
-                                + " run 'waystation cluster finalize-upgrade'"));
-        }
+        PolicyRules.checkLevel(pattern(request), settings, catalog.gate().isOpenForLevel7());
         policies.put(policy);
     }
 

@@ -5,12 +5,14 @@ import io.waystation.broker.jms.policy.StoredRoute;
 import io.waystation.broker.jms.queue.Catalog;
 import io.waystation.broker.jms.queue.Destination;
 import io.waystation.broker.jms.queue.Subscription;
+import io.waystation.broker.jms.request.JmsRequest;
 import io.waystation.broker.jms.selector.Selector;
-import io.waystation.wire.CodedMessage;
+import io.waystation.broker.jms.store.FeatureGate;
 import io.waystation.wire.jms.JmsAddress;
-import io.waystation.wire.jms.JmsError;
+import io.waystation.wire.jms.JmsCommand;
 import io.waystation.wire.jms.JmsField;
 import io.waystation.wire.jms.JmsFields;
+import io.waystation.wire.jms.JmsOperation;
 import io.waystation.wire.jms.MessageRoute;
 import io.waystation.wire.jms.RouteRules;
 
@@ -46,26 +48,38 @@ final class RouteRequests {
                         new HashMap<String, @Nullable Object>(stored.route().attributes()));
     }
 
-    /** Checks what only the broker can, and changes nothing. */
-    void check(JmsFields request) {
-        selectorOf(MessageRoute.of(request.get(JmsField.PROPERTIES)));
+    /** Returns whether a request is one of a route's preview, which must store nothing. */
+    static boolean isOfPreview(JmsRequest request) {
+        String name =
+                request.operation() == JmsOperation.MANAGE
+                        ? request.fields().find(JmsField.NAME)
+                        : null;
+        return JmsCommand.LIST_ROUTES.name().equals(name)
+                || JmsCommand.CHECK_ROUTE.name().equals(name);
     }
 
-    private Selector selectorOf(MessageRoute route) {
-        if (!catalog.gate().isOpenForLevel7()) {
-            throw JmsError.UNSUPPORTED.exception(
-                    CodedMessage.of(
-                            "JMS_ROUTE_LEVEL",
-                            "A route requires feature level 7 at every site. Upgrade all nodes,"
-                                    + " then run 'waystation cluster finalize-upgrade'"));
+    /** Executes a request {@linkplain #isOfPreview of a preview} in a group without JMS state. */
+    static JmsFields executeWithoutState(JmsRequest request, FeatureGate gate) {
+        request.caller().requireAdministrator();
+        if (request.fields().get(JmsField.NAME).equals(JmsCommand.CHECK_ROUTE.name())) {
+            check(request.fields(), gate);
         }
-        return Selector.of(
-                new JmsFields().with(JmsField.SELECTOR, route.selector()), catalog.gate());
+        return new JmsFields().with(JmsField.ITEMS, List.of());
+    }
+
+    /** Checks what only the broker can, and changes nothing. */
+    static void check(JmsFields request, FeatureGate gate) {
+        selectorOf(MessageRoute.of(request.get(JmsField.PROPERTIES)), gate);
+    }
+
+    private static Selector selectorOf(MessageRoute route, FeatureGate gate) {
+        RouteRules.checkLevel(gate.isOpenForLevel7());
+        return Selector.of(new JmsFields().with(JmsField.SELECTOR, route.selector()), gate);
     }
 
     void put(JmsFields request) {
         MessageRoute route = MessageRoute.of(request.get(JmsField.PROPERTIES));
-        Selector selector = selectorOf(route);
+        Selector selector = selectorOf(route, catalog.gate());
         RouteRules.check(routes.saved().stream().map(StoredRoute::route).toList(), route);
         catalog.sources()
                 .requireRoom(
@@ -74,23 +88,26 @@ final class RouteRequests {
                                 .map(queue -> route.topicOf(queue.destination().address().name()))
                                 .filter(Objects::nonNull)
                                 .toList());
-        for (JmsAddress address : route.namedDestinations()) {
-            catalog.declare(catalog.ensure(address, Destination.NO_OWNER));
-        }
-        MessageRoute replaced = routes.put(route, selector);
-        if (replaced != null) {
-            reassignQueuesOf(replaced);
-        }
-        reassignQueuesOf(route);
+        catalog.declareAll(route.namedDestinations());
+        List<Subscription> former = release(route.name());
+        routes.put(route, selector);
+        former.forEach(catalog.sources()::resume);
+        queuesOf(route).forEach(catalog.sources()::resume);
     }
 
     void delete(JmsFields request) {
         String name = Objects.toString(request.get(JmsField.PROPERTIES).get("name"), "");
-        reassignQueuesOf(routes.delete(name));
+        List<Subscription> former = release(name);
+        routes.delete(name);
+        former.forEach(catalog.sources()::resume);
     }
 
-    private void reassignQueuesOf(MessageRoute route) {
-        queuesOf(route).forEach(catalog.sources()::resume);
+    /** Prepares the queues of a route for its replacement or deletion, and returns them. */
+    private List<Subscription> release(String name) {
+        StoredRoute saved = routes.find(name);
+        List<Subscription> queues = saved == null ? List.of() : queuesOf(saved.route());
+        queues.forEach(catalog.sources()::keepSubscribed);
+        return queues;
     }
 
     private List<Subscription> queuesOf(MessageRoute route) {

@@ -3,6 +3,7 @@ package io.waystation.gateway.queue;
 import io.waystation.spi.protocol.ProtocolException;
 import io.waystation.spi.protocol.ProtocolException.Reason;
 import io.waystation.wire.WireException;
+import io.waystation.wire.jms.FullDestination;
 import io.waystation.wire.jms.JmsError;
 
 import org.jspecify.annotations.Nullable;
@@ -35,8 +36,17 @@ final class Refusals {
 
     /** Returns whether a call has failed with an error. */
     static boolean is(JmsError error, @Nullable Throwable thrown) {
-        Throwable cause = thrown instanceof CompletionException ? thrown.getCause() : thrown;
-        return cause instanceof WireException refusal && refusal.responseCode() == error.code();
+        return causeOf(thrown) instanceof WireException refusal
+                && refusal.responseCode() == error.code();
+    }
+
+    /** Returns the name of the destination that had no room for a send, if the master names it. */
+    static @Nullable String fullDestinationOf(Throwable thrown) {
+        return causeOf(thrown) instanceof FullDestination full ? full.address().name() : null;
+    }
+
+    private static @Nullable Throwable causeOf(@Nullable Throwable thrown) {
+        return thrown instanceof CompletionException ? thrown.getCause() : thrown;
     }
 
     /** Returns the label under which the metrics count a refusal. */

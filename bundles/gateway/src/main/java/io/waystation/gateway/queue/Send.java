@@ -7,7 +7,6 @@ import io.waystation.spi.protocol.queue.QueueConnection;
 import io.waystation.spi.protocol.queue.QueueMessage;
 import io.waystation.wire.WireException;
 import io.waystation.wire.jms.DestinationPattern;
-import io.waystation.wire.jms.FullDestination;
 import io.waystation.wire.jms.JmsError;
 import io.waystation.wire.jms.JmsField;
 import io.waystation.wire.jms.JmsFields;
@@ -165,7 +164,7 @@ final class Send extends Step {
         if (Refusals.is(JmsError.RECONNECT, refusal)) {
             return mustWait != null;
         }
-        String full = FullDestination.nameIn(refusal);
+        String full = Refusals.fullDestinationOf(refusal);
         if (full != null && !targets.contains(full)) {
             targets.add(full);
         }

@@ -1,66 +1,86 @@
 package io.waystation.wire.jms;
 
-import io.waystation.wire.CodedMessage;
+import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 
 /**
- * The permanent queues, or the permanent topics, whose names match a pattern. It is written as
- * {@code queue://ORDERS.>} or {@code topic://PRICES}. Immutable.
+ * The destinations of a policy or a route: a {@link DestinationPattern}, which a prefix can limit
+ * to queues or to topics, as in {@code queue://ORDERS.>}. Immutable.
+ *
+ * <p>The natural order is that of the names' patterns. Of two equal ones, the one with a prefix
+ * comes first.
  */
-public final class AddressPattern {
-    private static final String QUEUE = PolicyPattern.QUEUES;
-    private static final String TOPIC = PolicyPattern.TOPICS;
+public final class AddressPattern implements Comparable<AddressPattern> {
+    /** The prefix of a pattern that matches only queues. Feature level 7. */
+    public static final String QUEUES = "queue://";
 
-    private final JmsAddress address;
+    /** The prefix of a pattern that matches only topics. Feature level 7. */
+    public static final String TOPICS = "topic://";
+
+    private final String prefix;
     private final DestinationPattern names;
 
     /** The text with which every matching name begins, which rules most names out cheaply. */
     private final String start;
 
-    AddressPattern(JmsAddress address) {
-        this.address = address;
-        names = DestinationPattern.parse(address.name());
-        start = address.name().split("\\.?[*>]", 2)[0];
+    private AddressPattern(String prefix, String names) {
+        this.prefix = prefix;
+        this.names = DestinationPattern.parse(names);
+        start = names.split("\\.?[*>]", 2)[0];
     }
 
-    static AddressPattern parse(String text) {
-        if ((!text.startsWith(QUEUE) && !text.startsWith(TOPIC)) || text.contains(",")) {
-            throw JmsError.INVALID_REQUEST.exception(
-                    CodedMessage.of(
-                            "JMS_ROUTE_ADDRESS",
-                            "'{0}' must be queue:// or topic:// and one name, without a comma",
-                            PolicyRules.printable(text)));
+    /**
+     * Parses a pattern.
+     *
+     * @throws io.waystation.wire.WireException as {@link DestinationPattern#parse} does
+     */
+    public static AddressPattern parse(String text) {
+        for (String prefix : new String[] {QUEUES, TOPICS}) {
+            if (text.startsWith(prefix) && !text.equals(prefix)) {
+                return new AddressPattern(prefix, text.substring(prefix.length()));
+            }
         }
-        String name = text.substring(QUEUE.length());
-        PolicyRules.checkPattern(name);
-        return new AddressPattern(
-                text.startsWith(QUEUE) ? JmsAddress.queue(name) : JmsAddress.topic(name));
+        return new AddressPattern("", text);
     }
 
-    /** Returns the kind, with the pattern as the name. */
-    public JmsAddress address() {
-        return address;
+    public String text() {
+        return prefix + names.text();
     }
 
     public DestinationPattern names() {
         return names;
     }
 
-    /** Returns whether this stands for one destination. */
-    public boolean isLiteral() {
-        return start.length() == address.name().length();
+    public boolean isLimitedToOneKind() {
+        return !prefix.isEmpty();
     }
 
-    public boolean matches(JmsAddress destination) {
-        return destination.kind() == address.kind()
-                && destination.name().startsWith(start)
-                && names.matches(destination.name());
+    public boolean isLimitedToQueues() {
+        return prefix.equals(QUEUES);
+    }
+
+    /** Returns whether this stands for one destination. */
+    public boolean isLiteral() {
+        return isLimitedToOneKind() && start.length() == names.text().length();
+    }
+
+    /** Returns the destination of a {@linkplain #isLiteral literal} pattern. */
+    public JmsAddress address() {
+        return isLimitedToQueues()
+                ? JmsAddress.queue(names.text())
+                : JmsAddress.topic(names.text());
+    }
+
+    public boolean matches(boolean isQueue, String name) {
+        return !prefix.equals(isQueue ? TOPICS : QUEUES)
+                && name.startsWith(start)
+                && names.matches(name);
     }
 
     /** Returns whether a destination can match both patterns. */
     public boolean overlaps(AddressPattern other) {
-        if (address.kind() != other.address.kind()) {
+        if (isLimitedToOneKind() && other.isLimitedToOneKind() && !prefix.equals(other.prefix)) {
             return false;
         }
         List<String> own = names.segments();
@@ -86,7 +106,23 @@ public final class AddressPattern {
     }
 
     @Override
+    public int compareTo(AddressPattern other) {
+        int order = names.compareTo(other.names);
+        return order != 0 ? order : other.prefix.compareTo(prefix);
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof AddressPattern && compareTo((AddressPattern) other) == 0;
+    }
+
+    @Override
+    public int hashCode() {
+        return text().hashCode();
+    }
+
+    @Override
     public String toString() {
-        return (address.isQueue() ? QUEUE : TOPIC) + address.name();
+        return text();
     }
 }

@@ -84,6 +84,8 @@ final class ConsumerQueues {
             segments.addAll(after);
         }
         String text = String.join(".", segments);
-        return JmsAddress.isValidName(text) ? new AddressPattern(JmsAddress.queue(text)) : null;
+        return JmsAddress.isValidName(text)
+                ? AddressPattern.parse(AddressPattern.QUEUES + text)
+                : null;
     }
 }

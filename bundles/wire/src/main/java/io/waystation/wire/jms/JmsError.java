@@ -94,11 +94,27 @@ public enum JmsError {
     public static byte[] bodyOf(RemotingCommand response) {
         if (response.code() != ResponseCode.SUCCESS) {
             String remark = response.remark();
-            throw new WireException(
-                    response.code(),
-                    remark == null ? ResponseCode.describe(response.code()) : remark);
+            String message = remark == null ? ResponseCode.describe(response.code()) : remark;
+            JmsError error = of(response.code());
+            JmsAddress full =
+                    (error == FULL || error == BLOCKED) && response.bodyLength() > 0
+                            ? JmsFields.decode(response.bodyBytes()).find(JmsField.DESTINATION)
+                            : null;
+            throw full == null
+                    ? new WireException(response.code(), message)
+                    : new FullDestination(error, full, message);
         }
         return response.bodyBytes();
+    }
+
+    /** Returns the response from which {@link #bodyOf} throws this refusal again. */
+    public static RemotingCommand response(RemotingCommand request, WireException refusal) {
+        RemotingCommand response = refusal.response(request);
+        if (!(refusal instanceof FullDestination)) {
+            return response;
+        }
+        JmsAddress full = ((FullDestination) refusal).address();
+        return response.withBody(new JmsFields().with(JmsField.DESTINATION, full).encode());
     }
 
     /** Like {@link #bodyOf}, but releases the response. */

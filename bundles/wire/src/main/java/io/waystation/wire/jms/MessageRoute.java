@@ -13,7 +13,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
@@ -65,8 +64,8 @@ public final class MessageRoute {
         boolean mayBeVirtual =
                 to.size() == 1
                         && !isForward
-                        && !from.address().isQueue()
-                        && first.address().isQueue();
+                        && !from.isLimitedToQueues()
+                        && first.isLimitedToQueues();
         queues = mayBeVirtual ? ConsumerQueues.of(from.names(), first.names()) : null;
         AddressPattern all = queues == null ? null : queues.queuesOf(from.names());
         reach = all == null ? this.to : Collections.singletonList(all);
@@ -102,10 +101,10 @@ public final class MessageRoute {
                         "JMS_ROUTE_SELECTOR",
                         "A route's selector can have {0} characters",
                         SELECTOR_CHARS_MAX));
-        AddressPattern source = at("from", () -> AddressPattern.parse(from));
+        AddressPattern source = pattern("from", from);
         List<AddressPattern> targets = new ArrayList<>();
         for (String target : new LinkedHashSet<>(to)) {
-            targets.add(at("to", () -> AddressPattern.parse(target)));
+            targets.add(pattern("to", target));
         }
         MessageRoute route =
                 new MessageRoute(name, source, targets, mode.equals(FORWARD), selector.trim());
@@ -134,9 +133,18 @@ public final class MessageRoute {
         }
     }
 
-    private static AddressPattern at(String field, Supplier<AddressPattern> parse) {
+    private static AddressPattern pattern(String field, String text) {
         try {
-            return parse.get();
+            AddressPattern pattern = text.isEmpty() ? null : AddressPattern.parse(text);
+            if (pattern == null || !pattern.isLimitedToOneKind() || text.contains(",")) {
+                throw JmsError.INVALID_REQUEST.exception(
+                        CodedMessage.of(
+                                "JMS_ROUTE_ADDRESS",
+                                "'{0}' must be queue:// or topic:// and one name, without a comma",
+                                PolicyRules.printable(text)));
+            }
+            PolicyRules.checkPattern(pattern.names().text());
+            return pattern;
         } catch (WireException e) {
             throw JmsError.INVALID_REQUEST.exception(CodedMessage.of(e).at(field));
         }
@@ -169,6 +177,12 @@ public final class MessageRoute {
 
     public AddressPattern from() {
         return from;
+    }
+
+    /** Returns whether the route is for the messages that are sent to a destination. */
+    public boolean appliesTo(JmsAddress destination) {
+        return !destination.isTemporary()
+                && from.matches(destination.isQueue(), destination.name());
     }
 
     /** Returns the targets as they were written. */
@@ -212,6 +226,11 @@ public final class MessageRoute {
     /** Returns the topics to which a queue of this name subscribes through the route, if any. */
     public @Nullable DestinationPattern topicOf(String queue) {
         return queues == null ? null : queues.topicOf(queue);
+    }
+
+    /** Returns whether both routes have one source, and subscribe a queue to the same topics. */
+    public boolean feedsLike(MessageRoute other, String queue) {
+        return from.equals(other.from) && Objects.equals(topicOf(queue), other.topicOf(queue));
     }
 
     /** Returns the queues that subscribe to one topic through the route, if there can be any. */

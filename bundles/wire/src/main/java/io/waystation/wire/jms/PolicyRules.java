@@ -26,7 +26,7 @@ public final class PolicyRules {
      */
     public static Map<JmsSetting, Object> parse(String pattern, Map<String, ?> settings) {
         try {
-            checkPattern(PolicyPattern.parse(pattern).names().text());
+            checkPattern(AddressPattern.parse(pattern).names().text());
             Map<JmsSetting, Object> values = new EnumMap<>(JmsSetting.class);
             settings.forEach((key, value) -> values.put(setting(key), setting(key).parse(value)));
             checkConsistent(pattern, values);
@@ -38,6 +38,25 @@ public final class PolicyRules {
                             "Policy '{0}' was not saved: {1}",
                             printable(pattern),
                             CodedMessage.of(e)));
+        }
+    }
+
+    /**
+     * Throws if the previous release would misread a policy, or fail to load it.
+     *
+     * @param isAtLevel7 whether the cluster may store the formats of feature level 7
+     */
+    public static void checkLevel(String pattern, Map<String, ?> settings, boolean isAtLevel7) {
+        if (!isAtLevel7
+                && (AddressPattern.parse(pattern).isLimitedToOneKind()
+                        || settings.containsKey(JmsSetting.MESSAGE_ORDER.key())
+                        || settings.containsKey(JmsSetting.EXPIRED_NON_PERSISTENT.key()))) {
+            throw invalid(
+                    CodedMessage.of(
+                            "JMS_POLICY_LEVEL",
+                            "A policy with messageOrder, expiredNonPersistent, queue:// or topic://"
+                                + " requires feature level 7 at every site. Upgrade all nodes, then"
+                                + " run 'waystation cluster finalize-upgrade'"));
         }
     }
 

@@ -52,6 +52,17 @@ public final class RouteRules {
         rules.follow(added);
     }
 
+    /** Throws unless the cluster may store the formats of feature level 7, and thus routes. */
+    public static void checkLevel(boolean isAtLevel7) {
+        if (!isAtLevel7) {
+            throw JmsError.UNSUPPORTED.exception(
+                    CodedMessage.of(
+                            "JMS_ROUTE_LEVEL",
+                            "A route requires feature level 7 at every site. Upgrade all nodes,"
+                                    + " then run 'waystation cluster finalize-upgrade'"));
+        }
+    }
+
     /** Throws if a name is that of the built-in route. */
     public static void requireChangeable(String name) {
         if (name.equals(MessageRoute.BUILT_IN.name())) {

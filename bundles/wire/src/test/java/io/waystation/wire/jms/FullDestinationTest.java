@@ -1,24 +1,32 @@
 package io.waystation.wire.jms;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import io.waystation.wire.RemotingCommand;
+import io.waystation.wire.WireException;
 
 import org.junit.jupiter.api.Test;
 
-import java.util.concurrent.CompletionException;
-
 final class FullDestinationTest {
     @Test
-    void bothRefusalsNameTheirDestination() {
+    void onlyARefusalForADestinationNamesItInItsResponse() {
         JmsAddress address = JmsAddress.topic("A B.*");
-        for (String text :
-                new String[] {
-                    FullDestination.describe(address, 1, 2),
-                    FullDestination.describe(address, "The queue C is full (1")
-                }) {
-            Throwable refusal = new CompletionException(JmsError.FULL.exception(text));
-            assertEquals("A B.*", FullDestination.nameIn(refusal));
+        for (JmsError error : new JmsError[] {JmsError.FULL, JmsError.BLOCKED}) {
+            WireException received = transmit(new FullDestination(error, address, "No room"));
+            assertEquals(address, assertInstanceOf(FullDestination.class, received).address());
+            assertEquals(error.code(), received.responseCode());
+            assertEquals("No room", received.getMessage());
         }
-        assertNull(FullDestination.nameIn(JmsError.FULL.exception("The disk is full")));
+        assertEquals(
+                WireException.class,
+                transmit(JmsError.FULL.exception("The disk is full")).getClass());
+    }
+
+    private static WireException transmit(WireException refusal) {
+        RemotingCommand response =
+                JmsError.response(JmsOperation.SEND.request(new JmsFields()), refusal);
+        return assertThrows(WireException.class, () -> JmsError.takeBodyOf(response));
     }
 }

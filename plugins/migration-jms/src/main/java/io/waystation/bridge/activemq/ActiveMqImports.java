@@ -12,7 +12,6 @@ import io.waystation.management.cluster.plugin.rollout.OptionalPlugins;
 import io.waystation.management.messaging.definitions.DefinitionChange;
 import io.waystation.management.messaging.definitions.DefinitionChange.Effect;
 import io.waystation.management.messaging.definitions.Definitions;
-import io.waystation.management.messaging.jms.JmsMessageRoute;
 import io.waystation.management.messaging.jms.JmsMessageRoutes;
 import io.waystation.management.messaging.jms.RouteAccess;
 import io.waystation.management.security.acl.AccessControl;
@@ -20,6 +19,7 @@ import io.waystation.management.security.acl.ClientUser;
 import io.waystation.management.security.acl.ClientUsers;
 import io.waystation.management.security.acl.NewClientUser;
 import io.waystation.spi.text.Text;
+import io.waystation.wire.jms.MessageRoute;
 
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -93,7 +93,7 @@ public final class ActiveMqImports {
 
     private Assessment assess(Map<String, String> files, boolean applies, boolean force) {
         List<ClientUser> existing = users.list();
-        Installation source = Installation.read(decode(files), existing);
+        Installation source = Installation.read(decode(files), existing, routes::check);
         byte[] file = source.definitions().getBytes(StandardCharsets.UTF_8);
         List<DefinitionChange> changes = definitions.apply(file, true);
         List<Text> notes = describe(changes);
@@ -153,11 +153,10 @@ public final class ActiveMqImports {
         Set<String> changed =
                 changes.stream().map(DefinitionChange::name).collect(Collectors.toSet());
         Set<String> gainers = new TreeSet<>();
-        for (JmsMessageRoute each : source.routes()) {
-            if (!others.isEmpty() && changed.contains(each.name())) {
-                RouteAccess access =
-                        routes.preview(
-                                each.name(), each.from(), each.to(), each.mode(), each.selector());
+        List<MessageRoute> saved = routes.saved();
+        for (MessageRoute each : source.routes()) {
+            if (changed.contains(each.name())) {
+                RouteAccess access = routes.access(each, saved);
                 gainers.addAll(access.sendToTargets());
                 gainers.addAll(access.readSource());
             }

@@ -5,12 +5,14 @@ import io.waystation.management.messaging.jms.JmsMessageRoute;
 import io.waystation.management.security.acl.ClientUser;
 import io.waystation.management.security.acl.NewClientUser;
 import io.waystation.spi.text.Text;
+import io.waystation.wire.jms.MessageRoute;
 
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
@@ -24,7 +26,7 @@ record Installation(
         String definitions,
         List<NewClientUser> users,
         boolean isRestricted,
-        List<JmsMessageRoute> routes,
+        List<MessageRoute> routes,
         List<String> plugins,
         List<Assessment.Item> items,
         List<Text> risks) {
@@ -34,16 +36,20 @@ record Installation(
      *
      * @param given at least one file, by its name without a directory
      * @param existing the cluster's client users
+     * @param selectorCheck throws INVALID if the broker would refuse a route's selector
      * @throws ManagementException INVALID if a file is malformed
      */
-    static Installation read(Map<String, byte[]> given, List<ClientUser> existing) {
+    static Installation read(
+            Map<String, byte[]> given,
+            List<ClientUser> existing,
+            Consumer<MessageRoute> selectorCheck) {
         GivenFiles files = new GivenFiles(given);
         Report report = new Report();
         SpringFiles spring = new SpringFiles(files, report);
         Element broker = spring.broker();
         PolicyEntries policies = new PolicyEntries(broker, report);
         Set<Target> declared = destinations(broker, report);
-        List<JmsMessageRoute> routes = new VirtualDestinations(broker, report).routes();
+        List<MessageRoute> routes = new VirtualDestinations(broker, report, selectorCheck).routes();
         Connectors connectors = new Connectors(broker, report);
         Map<String, ClientUser> byName =
                 existing.stream().collect(Collectors.toMap(ClientUser::accessKey, user -> user));
@@ -58,7 +64,9 @@ record Installation(
         sections.put("jmsPolicies", policies.definitions());
         sections.put("jmsQueues", named(declared, true));
         sections.put("jmsTopics", named(declared, false));
-        sections.put("jmsRoutes", routes.stream().map(Installation::route).toList());
+        sections.put(
+                "jmsRoutes",
+                routes.stream().map(JmsMessageRoute::of).map(Installation::route).toList());
         sections.put(
                 "permissions", security.users().stream().map(Installation::permissions).toList());
         return new Installation(

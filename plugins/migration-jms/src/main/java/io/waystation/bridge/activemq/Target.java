@@ -1,9 +1,9 @@
 package io.waystation.bridge.activemq;
 
 import io.waystation.spi.text.Text;
+import io.waystation.wire.jms.AddressPattern;
 import io.waystation.wire.jms.DestinationPattern;
 import io.waystation.wire.jms.JmsAddress;
-import io.waystation.wire.jms.PolicyPattern;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -66,7 +66,7 @@ record Target(boolean isQueue, DestinationPattern names) {
     private static boolean isPlain(String name) {
         List<String> segments = DestinationPattern.segmentsOf(name);
         return !name.isEmpty()
-                && JmsAddress.isValidName(PolicyPattern.QUEUES + name)
+                && JmsAddress.isValidName(AddressPattern.QUEUES + name)
                 && !name.contains("://")
                 && !name.contains("?")
                 && !segments.subList(0, segments.size() - 1).contains(">")
@@ -110,6 +110,6 @@ record Target(boolean isQueue, DestinationPattern names) {
     /** Returns the form that policies and routes use. */
     @Override
     public String toString() {
-        return (isQueue ? PolicyPattern.QUEUES : PolicyPattern.TOPICS) + names;
+        return (isQueue ? AddressPattern.QUEUES : AddressPattern.TOPICS) + names;
     }
 }

@@ -1,12 +1,13 @@
 package io.waystation.bridge.activemq;
 
 import io.waystation.management.ClientErrors;
-import io.waystation.management.messaging.jms.JmsMessageRoute;
+import io.waystation.management.ManagementException;
+import io.waystation.management.ManagementException.Reason;
 import io.waystation.spi.text.Text;
 import io.waystation.wire.WireException;
+import io.waystation.wire.jms.AddressPattern;
 import io.waystation.wire.jms.JmsSetting;
 import io.waystation.wire.jms.MessageRoute;
-import io.waystation.wire.jms.PolicyPattern;
 import io.waystation.wire.jms.RouteRules;
 
 import java.util.ArrayList;
@@ -14,6 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /** Translates composite destinations and virtual topics into routes. Not thread-safe. */
@@ -21,13 +23,12 @@ final class VirtualDestinations {
     private static final String PREFIX = "Consumer.*.";
     private static final Target DEFAULT_TOPICS = Target.of(false, "VirtualTopic.>");
 
-    /** A longer value does not fit a definitions file. */
-    private static final int SELECTOR_CHARS_MAX = 1_000;
-
     private final Report report;
+    private final Consumer<MessageRoute> selectorCheck;
     private List<MessageRoute> routes = List.of();
 
-    VirtualDestinations(Element broker, Report report) {
+    VirtualDestinations(Element broker, Report report, Consumer<MessageRoute> selectorCheck) {
+        this.selectorCheck = selectorCheck;
         this.report = report;
         // ActiveMQ has its default virtual topics only if no interceptor is configured. Unlike our
         // built-in route, theirs need no permission on the topic.
@@ -50,12 +51,12 @@ final class VirtualDestinations {
         }
     }
 
-    List<JmsMessageRoute> routes() {
-        return routes.stream().map(JmsMessageRoute::of).toList();
+    List<MessageRoute> routes() {
+        return List.copyOf(routes);
     }
 
     private static String consumerQueues(String prefix, String postfix) {
-        return PolicyPattern.QUEUES + prefix + JmsSetting.NAME_PLACEHOLDER + postfix;
+        return AddressPattern.QUEUES + prefix + JmsSetting.NAME_PLACEHOLDER + postfix;
     }
 
     private void addVirtualTopic(Element topic) {
@@ -135,11 +136,7 @@ final class VirtualDestinations {
                     case "filteredDestination" -> Target.of(target, report);
                     default -> List.of();
                 };
-        boolean isUsable =
-                target.isUnderstood()
-                        && selector.length() <= SELECTOR_CHARS_MAX
-                        && !selector.matches("(?is)(.*\\W)?(XPATH|XQUERY)\\s*'.*")
-                        && !(target.has("selector") && selector.isEmpty());
+        boolean isUsable = target.isUnderstood() && !(target.has("selector") && selector.isEmpty());
         return isUsable ? targets : List.of();
     }
 
@@ -165,11 +162,20 @@ final class VirtualDestinations {
                                     mode,
                                     selector);
                     RouteRules.check(all, route);
+                    if (!selector.isEmpty()) {
+                        selectorCheck.accept(route);
+                    }
                     all.add(route);
                 });
             }
         } catch (WireException e) {
             report.unsupported(element.place(), ClientErrors.text(e));
+            return;
+        } catch (ManagementException e) {
+            if (e.reason() != Reason.INVALID) {
+                throw e;
+            }
+            report.unsupported(element.place(), e.text());
             return;
         }
         List<String> names = all.stream().skip(routes.size()).map(MessageRoute::name).toList();

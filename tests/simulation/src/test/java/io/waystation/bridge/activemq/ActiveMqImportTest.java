@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.waystation.client.ClientOptions;
+import io.waystation.client.Waystation;
 import io.waystation.simulation.embedded.ApiPort;
 import io.waystation.simulation.embedded.EmbeddedNode;
 import io.waystation.simulation.embedded.NodeApi;
@@ -29,6 +31,15 @@ import java.util.Map;
 @Tag("full")
 @Tag("migration")
 final class ActiveMqImportTest {
+    private static final String REGEX_FILTER =
+            """
+            <destinationInterceptors><virtualDestinationInterceptor><virtualDestinations>
+              <compositeQueue name="IN"><forwardTo>
+                <filteredDestination selector="REGEX('^a', b)" queue="OUT"/>
+              </forwardTo></compositeQueue>
+            </virtualDestinations></virtualDestinationInterceptor></destinationInterceptors>
+            """;
+
     @TempDir private Path directory;
 
     @Test
@@ -53,6 +64,22 @@ final class ActiveMqImportTest {
                             .getMessage();
             assertTrue(refusal.contains("further destinations: other"), refusal);
             admin.delete("/client-users/other");
+
+            Map<String, byte[]> regex =
+                    Samples.shop("activemq.xml", "<teleporter range=\"far\"/>", REGEX_FILTER);
+            String assessed = migrate(node, regex, "--dry-run");
+            assertTrue(
+                    assessed.matches(
+                            "(?s).*UNSUPPORTED +compositeQueue name=IN +Invalid message"
+                                    + " selector.*"),
+                    assessed);
+            admin.post(
+                    "/jms/routes/r/preview",
+                    Map.of("mode", "copy", "from", "queue://A", "to", List.of("queue://B")));
+            try (Waystation client =
+                    Waystation.connect(ClientOptions.of(nodes.nameServerOf("a1").endpoint()))) {
+                assertFalse(client.admin().isJmsInUse(), "A dry run has fixed the JMS home group");
+            }
 
             String report = migrate(node, files, "--force");
             assertTrue(report.contains("turns access control on"), report);

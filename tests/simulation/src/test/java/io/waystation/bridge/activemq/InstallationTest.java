@@ -24,7 +24,7 @@ import java.util.Map;
 
 /** Tests the reading of the files, the policies and the connectors. */
 final class InstallationTest {
-    private final Installation shop = Installation.read(Samples.shop(), List.of());
+    private final Installation shop = Samples.read(Samples.shop());
 
     @Test
     void reportsEachElementAtItsFirstLine() {
@@ -158,7 +158,7 @@ final class InstallationTest {
         Map<String, byte[]> files = Samples.shop("activemq.xml", "UTF-8", encoding);
         String text = new String(files.get("activemq.xml"), StandardCharsets.UTF_8);
         files.put("activemq.xml", text.replace("\n", "\r\n").getBytes(Charset.forName(encoding)));
-        assertEquals(shop, Installation.read(files, List.of()));
+        assertEquals(shop, Samples.read(files));
     }
 
     @Test

@@ -2,8 +2,13 @@ package io.waystation.bridge.activemq;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.waystation.broker.jms.selector.Selector;
+import io.waystation.management.ManagementException;
+import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.security.acl.NewClientUser;
 import io.waystation.spi.text.Text;
+import io.waystation.wire.WireException;
+import io.waystation.wire.jms.MessageRoute;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -54,7 +59,19 @@ final class Samples {
             files.put(
                     namesAndContents[i], namesAndContents[i + 1].getBytes(StandardCharsets.UTF_8));
         }
-        return Installation.read(files, List.of());
+        return read(files);
+    }
+
+    static Installation read(Map<String, byte[]> files) {
+        return Installation.read(files, List.of(), Samples::checkSelector);
+    }
+
+    static void checkSelector(MessageRoute route) {
+        try {
+            Selector _ = Selector.parse(route.selector());
+        } catch (WireException e) {
+            throw new ManagementException(Reason.INVALID, Text.of(e), e);
+        }
     }
 
     static Installation broker(String content) {

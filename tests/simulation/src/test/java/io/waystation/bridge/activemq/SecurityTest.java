@@ -31,7 +31,7 @@ final class SecurityTest {
 
     @Test
     void readsTheFilesOfTheLoginModule() {
-        Installation shop = Installation.read(Samples.shop(), List.of());
+        Installation shop = Samples.read(Samples.shop());
         assertEquals(
                 Map.of("shop", "shop-password", "billing", "", "intern", "intern-password"),
                 Samples.secretKeys(shop));
@@ -137,7 +137,7 @@ final class SecurityTest {
                     login.config | "groups.properties" | "absent.properties"
                     """)
     void anUnknownRestrictionImportsNoUser(String file, String text, String replacement) {
-        Installation read = Installation.read(Samples.shop(file, text, replacement), List.of());
+        Installation read = Samples.read(Samples.shop(file, text, replacement));
         assertEquals(List.of(), read.users());
         assertTrue(read.isRestricted());
         assertTrue(Samples.summary(read).stream().anyMatch(row -> row.endsWith("NO_USERS")));
@@ -168,7 +168,8 @@ final class SecurityTest {
     @Test
     void anExistingUserGainsNothing() {
         ClientUser other = new ClientUser("shop", false, Map.of(), Map.of());
-        Installation read = Installation.read(Samples.shop(), List.of(other));
+        Installation read =
+                Installation.read(Samples.shop(), List.of(other), Samples::checkSelector);
         assertEquals(Set.of("billing", "intern"), Samples.secretKeys(read).keySet());
         assertFalse(read.definitions().contains("accessKey: shop"));
     }

@@ -64,6 +64,7 @@ final class VirtualDestinationsTest {
                 "<filteredDestination selector=\"XPATH '//a'\" queue='B'/>",
                 "<filteredDestination queue='B'><property name='selector' value='a ="
                         + " 1'/></filteredDestination>",
+                "<filteredDestination selector=\"REGEX('^a', b)\" queue='B'/>",
                 "<ref bean='other'/>",
                 "<queue physicalName='B.*'/>",
                 "<queue physicalName='IN'/>"

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -179,6 +180,19 @@ final class JmsLinkAccessTest {
         }
     }
 
+    @Test
+    void anInvalidRouteIsAudited() throws Exception {
+        NodeApi administrator = nodes.administrator();
+        for (String target : List.of("IN", "OUT.*")) {
+            assertThrows(
+                    NodeApi.Refused.class,
+                    () -> administrator.put("/jms/routes/r", route("IN", target)));
+            JsonNode record = lastAudit(administrator, "PUT_JMS_ROUTE");
+            assertTrue(record.path("result").asText().startsWith("INVALID"), record::toString);
+            assertTrue(record.path("after").asText().endsWith(target + "]"), record::toString);
+        }
+    }
+
     private static Map<String, Object> route(String from, String to) {
         return Map.of("mode", "copy", "from", "queue://" + from, "to", List.of("queue://" + to));
     }
@@ -205,7 +219,21 @@ final class JmsLinkAccessTest {
                                 .path("JMS_LINK_ROLE")
                                 .asText()
                                 .equals("operator"));
-        administrator.post("/cluster/finalize-upgrade", Map.of());
+        byte[] file =
+                "jmsPolicies: [{pattern: A, bytesMax: 9}, {pattern: 'queue://B', bytesMax: 9}]"
+                        .getBytes(StandardCharsets.UTF_8);
+        String refusal =
+                assertThrows(
+                                NodeApi.Refused.class,
+                                () -> administrator.upload("/definitions", file))
+                        .getMessage();
+        assertTrue(refusal.contains("requires feature level 7"), refusal);
+        assertEquals(0, administrator.get("/jms/policies").size());
+        administrator.post(
+                "/cluster/finalize-upgrade",
+                Map.of(
+                        "choices",
+                        Map.of("GRPC_NAMESPACES", "separate", "BACKUP_ENCRYPTION", "optional")));
         node.stop();
         nodes.start(0);
         awaitJms();

@@ -29,11 +29,13 @@ import io.waystation.wire.jms.JmsError;
 import io.waystation.wire.jms.JmsField;
 import io.waystation.wire.jms.JmsFields;
 import io.waystation.wire.jms.JmsOperation;
+import io.waystation.wire.jms.JmsProtocol;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -42,6 +44,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /** Tests the routes that forward and copy messages between destinations. */
@@ -125,11 +128,73 @@ final class JmsRouteTest {
 
         JmsFields late = messages(message(IN, "late"));
         assertEquals(
-                "B",
-                FullDestination.nameIn(
-                        assertThrows(WireException.class, () -> client.call(SEND, late))));
+                B, assertThrows(FullDestination.class, () -> client.call(SEND, late)).address());
         assertFails(JmsError.BLOCKED, () -> client.call(SEND, late.with(JmsField.BLOCKED_MS, 0L)));
         Stream.of(IN, A, B).forEach(each -> assertEquals(List.of("first", "first"), consume(each)));
+    }
+
+    @Test
+    void theSessionsOfAllSourcesShareTheCreditOfTheirTarget() {
+        client.putRoute("r forward queue://IN.* queue://A");
+        client.configure(A, "messagesMax", 9_000L);
+
+        long credited =
+                LongStream.range(0, 12)
+                        .mapToObj(session ->
+                                messages(message(queue("IN." + session), "m"))
+                                        .with(JmsField.CREDIT, true)
+                                        .with(JmsField.STREAM, session))
+                        .filter(send -> client.call(SEND, send).is(JmsField.CREDIT))
+                        .count();
+
+        assertEquals((9_000 - 12) / JmsProtocol.UNCONFIRMED_SENDS_MAX, credited);
+    }
+
+    @Test
+    void aRouteWhoseLastTargetExceedsALimitCreatesNoDestination() {
+        client.putRoute("v copy topic://T.> queue://VTC.*.{name}");
+        String tooDeep = "queue://VTC.A.T" + ".x".repeat(20);
+
+        assertFails(
+                JmsError.LIMIT_EXCEEDED,
+                () -> client.putRoute("r copy queue://IN queue://A," + tooDeep));
+
+        assertEquals(List.of(), client.destinations());
+    }
+
+    @Test
+    void virtualRoutesThatDifferInTheirSelectorsAllFeedAQueue() {
+        client.putRoute("low copy topic://T.> queue://VTC.*.{name} n < 2");
+        client.putRoute("odd copy topic://T.> queue://VTC.*.{name} n = 1 OR n = 3");
+        client.putRoute("other copy topic://T.> queue://OTHER.*.{name}");
+        client.putRoute("specific copy topic://T.B queue://VTC.*.{name} n = 2");
+        long general = client.open(queue("VTC.A.T.A"));
+        long specific = client.open(queue("VTC.A.T.B"));
+
+        for (int n = 0; n < 4; n++) {
+            client.send(numbered(topic("T.A"), n), numbered(topic("T.B"), n));
+        }
+
+        assertEquals(List.of("m0", "m1", "m3"), client.consume(general));
+        assertEquals(List.of("m2"), client.consume(specific));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theBuiltInRouteContinuesToFeedTheQueuesOfASavedOne(boolean isReplaced) {
+        client.putRoute("v copy topic://VirtualTopic.> queue://Consumer.*.{name}");
+        long consumer = client.open(queue("Consumer.A.VirtualTopic.X"));
+
+        if (isReplaced) {
+            client.putRoute("v copy topic://VirtualTopic.Y queue://Consumer.*.{name}");
+        } else {
+            client.deleteRoute("v");
+        }
+
+        client.send(message(topic("VirtualTopic.X"), "first"));
+        node.crash();
+        client.send(message(topic("VirtualTopic.X"), "second"));
+        assertEquals(List.of("first", "second"), client.consume(consumer));
     }
 
     @Test

@@ -248,7 +248,7 @@ final class JmsWildcardAccessTest {
         admin.deleteRoute("granted");
         admin.send(message(topic("VirtualTopic.X"), "secret"));
         assertRefused(subscribed);
-        assertEquals(List.of(), user.consume(later));
+        assertRefused(later);
     }
 
     @Test

@@ -40,7 +40,9 @@ import io.waystation.internal.access.Permissions;
 import io.waystation.wire.WireException;
 import io.waystation.wire.jms.JmsAddress;
 import io.waystation.wire.jms.JmsError;
+import io.waystation.wire.jms.JmsField;
 import io.waystation.wire.jms.JmsFields;
+import io.waystation.wire.jms.JmsOperation;
 import io.waystation.wire.jms.JmsProtocol;
 
 import org.junit.jupiter.api.Test;
@@ -269,6 +271,25 @@ final class JmsWithoutWaitingTest {
 
         assertFalse(node.hasRows(Table.CONNECTION));
         assertEquals(1L, node.connect().attribute(QUEUE, "depth"));
+    }
+
+    @Test
+    void theBranchOfAClosedConnectionCanBeCommittedAfterACrash() {
+        JmsFields branch = fields(JmsField.XID, new byte[] {0, 0, 0, 1, 1, 7, 8});
+        other.call(JmsOperation.XA_START, branch);
+        other.call(
+                JmsOperation.XA_END,
+                numbered(QUEUE, 0, 1).with(JmsField.XID, branch.get(JmsField.XID)));
+        other.call(DISCONNECT, new JmsFields());
+        other.kill();
+        node.crash();
+        node.advanceTime(2 * JmsProtocol.FAILOVER_GRACE_MS);
+
+        ModelClient coordinator = node.connect();
+        coordinator.call(JmsOperation.XA_PREPARE, branch);
+        coordinator.call(JmsOperation.XA_COMMIT, branch);
+
+        assertEquals(1L, coordinator.attribute(QUEUE, "depth"));
     }
 
     @Test

@@ -35,6 +35,7 @@ import io.waystation.broker.jms.request.Caller;
 import io.waystation.broker.jms.request.ClientLink;
 import io.waystation.broker.jms.request.JmsRequest;
 import io.waystation.wire.WireException;
+import io.waystation.wire.jms.FullDestination;
 import io.waystation.wire.jms.JmsAddress;
 import io.waystation.wire.jms.JmsCommand;
 import io.waystation.wire.jms.JmsError;
@@ -113,7 +114,10 @@ final class ModelClient {
         node.await(response::isDone);
         if (response.isCompletedExceptionally()) {
             WireException error = (WireException) response.exceptionNow();
-            throw new WireException(error.responseCode(), error.getMessage());
+            throw error instanceof FullDestination full
+                    ? new FullDestination(
+                            JmsError.of(full.responseCode()), full.address(), full.getMessage())
+                    : new WireException(error.responseCode(), error.getMessage());
         }
         return response.resultNow();
     }

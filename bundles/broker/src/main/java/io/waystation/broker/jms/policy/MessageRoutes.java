@@ -50,10 +50,15 @@ public final class MessageRoutes {
         return List.copyOf(saved.values());
     }
 
+    /** Returns the saved route of a name, if any. */
+    public @Nullable StoredRoute find(String name) {
+        return saved.get(name);
+    }
+
     /** Returns the routes of the messages that are sent to a destination. */
     public List<StoredRoute> from(JmsAddress address) {
         return Stream.concat(saved.values().stream(), Stream.of(StoredRoute.BUILT_IN))
-                .filter(each -> each.route().from().matches(address))
+                .filter(each -> each.route().appliesTo(address))
                 .toList();
     }
 
@@ -98,19 +103,17 @@ public final class MessageRoutes {
         }
     }
 
-    /** Stores a route that keeps the {@link RouteRules}, and returns the one that it replaces. */
-    public @Nullable MessageRoute put(MessageRoute route, Selector selector) {
+    /** Stores a route that keeps the {@link RouteRules}, and replaces the one of its name. */
+    public void put(MessageRoute route, Selector selector) {
         StoredRoute replaced = saved.get(route.name());
         StoredRoute stored =
                 new StoredRoute(replaced == null ? rows.nextId() : replaced.id(), route, selector);
         rows.put(Table.ROUTE.key(stored.id()), stored.toRow());
         saved.put(route.name(), stored);
         changed();
-        return replaced == null ? null : replaced.route();
     }
 
-    /** Deletes a route, and returns it. */
-    public MessageRoute delete(String name) {
+    public void delete(String name) {
         RouteRules.requireChangeable(name);
         StoredRoute stored = saved.remove(name);
         if (stored == null) {
@@ -119,7 +122,6 @@ public final class MessageRoutes {
         }
         rows.delete(Table.ROUTE.key(stored.id()));
         changed();
-        return stored.route();
     }
 
     private void changed() {

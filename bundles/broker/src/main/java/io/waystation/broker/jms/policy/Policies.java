@@ -3,11 +3,11 @@ package io.waystation.broker.jms.policy;
 import io.waystation.broker.jms.store.Rows;
 import io.waystation.broker.jms.store.Table;
 import io.waystation.wire.CodedMessage;
+import io.waystation.wire.jms.AddressPattern;
 import io.waystation.wire.jms.JmsAddress;
 import io.waystation.wire.jms.JmsError;
 import io.waystation.wire.jms.JmsProtocol;
 import io.waystation.wire.jms.JmsSetting;
-import io.waystation.wire.jms.PolicyPattern;
 import io.waystation.wire.jms.PolicyRules;
 
 import org.jspecify.annotations.Nullable;
@@ -30,7 +30,7 @@ public final class Policies {
     private static final long EXPIRED_BYTES_MAX = 1L << 30;
 
     private final Rows rows;
-    private final NavigableMap<PolicyPattern, Stored> byPattern = new TreeMap<>();
+    private final NavigableMap<AddressPattern, Stored> byPattern = new TreeMap<>();
     private long version;
 
     private record Stored(long id, Policy policy) {}
@@ -79,7 +79,7 @@ public final class Policies {
     }
 
     public void delete(String pattern) {
-        Stored stored = byPattern.remove(PolicyPattern.parse(pattern));
+        Stored stored = byPattern.remove(AddressPattern.parse(pattern));
         if (stored == null) {
             throw JmsError.INVALID_DESTINATION.exception(
                     CodedMessage.of("JMS_NO_POLICY", "Policy '{0}' does not exist", pattern));

@@ -3,8 +3,8 @@ package io.waystation.broker.jms.policy;
 import io.waystation.broker.jms.store.Row;
 import io.waystation.broker.jms.store.RowWriter;
 import io.waystation.wire.WireException;
+import io.waystation.wire.jms.AddressPattern;
 import io.waystation.wire.jms.JmsSetting;
-import io.waystation.wire.jms.PolicyPattern;
 import io.waystation.wire.jms.PolicyRules;
 
 import org.jspecify.annotations.Nullable;
@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.Objects;
 
 /** Settings for the queues and topics whose names match a pattern. Immutable. */
-public record Policy(PolicyPattern pattern, Map<JmsSetting, Object> values) {
+public record Policy(AddressPattern pattern, Map<JmsSetting, Object> values) {
 
     /**
      * Validates an operator's policy.
@@ -25,24 +25,17 @@ public record Policy(PolicyPattern pattern, Map<JmsSetting, Object> values) {
      */
     public static Policy parse(String pattern, Map<String, @Nullable Object> settings) {
         Map<JmsSetting, Object> values = PolicyRules.parse(pattern, settings);
-        return new Policy(PolicyPattern.parse(pattern), values);
+        return new Policy(AddressPattern.parse(pattern), values);
     }
 
     static Policy read(Row row) {
-        PolicyPattern pattern = PolicyPattern.parse(row.text());
+        AddressPattern pattern = AddressPattern.parse(row.text());
         Map<JmsSetting, Object> values = new EnumMap<>(JmsSetting.class);
         for (int left = row.integer(); left > 0; left--) {
             JmsSetting setting = Objects.requireNonNull(JmsSetting.of(row.text()));
             values.put(setting, setting.parse(row.text()));
         }
         return new Policy(pattern, Collections.unmodifiableMap(values));
-    }
-
-    /** Returns whether the previous release would misread this policy, or fail to load it. */
-    public boolean needsLevel7() {
-        return pattern.isLimitedToOneKind()
-                || values.containsKey(JmsSetting.MESSAGE_ORDER)
-                || values.containsKey(JmsSetting.EXPIRED_NON_PERSISTENT);
     }
 
     RowWriter toRow() {

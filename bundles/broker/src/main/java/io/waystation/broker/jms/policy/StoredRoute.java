@@ -39,4 +39,13 @@ public record StoredRoute(long id, MessageRoute route, Selector selector) {
     public boolean isSaved() {
         return id != 0;
     }
+
+    /**
+     * Returns whether this virtual route feeds a queue that belongs to {@code owner}. Saved routes
+     * that differ only in their selectors all do.
+     */
+    public boolean sharesQueueWith(StoredRoute owner, String queue) {
+        return id == owner.id
+                || (isSaved() && owner.isSaved() && route.feedsLike(owner.route, queue));
+    }
 }

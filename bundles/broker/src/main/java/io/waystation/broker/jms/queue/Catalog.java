@@ -162,6 +162,21 @@ public final class Catalog {
         }
     }
 
+    /** Declares permanent destinations, and creates the missing ones: all of them, or none. */
+    public void declareAll(List<JmsAddress> addresses) {
+        List<JmsAddress> missing = addresses.stream().filter(each -> find(each) == null).toList();
+        if (!missing.isEmpty()) {
+            requireRoomFor(missing);
+        }
+        addresses.forEach(address -> declare(ensure(address, Destination.NO_OWNER)));
+    }
+
+    private void requireRoomFor(List<JmsAddress> added) {
+        Limit.DESTINATIONS.check(destinations.size() + (long) added.size());
+        Limit.SUBSCRIPTIONS.check(liveSubscriptions + (long) added.size());
+        sources.requireRoomFor(added);
+    }
+
     private void setOrigin(Destination destination, Origin origin) {
         destination.origin = origin;
         rows.put(
@@ -236,10 +251,8 @@ public final class Catalog {
 
     private Destination createEmpty(JmsAddress address, long owner) {
         if (!address.equals(DEAD_LETTERS)) {
-            Limit.DESTINATIONS.check(destinations.size() + 1L);
-            Limit.SUBSCRIPTIONS.check(liveSubscriptions + 1L);
+            requireRoomFor(List.of(address));
             Limit.TEMPORARY_DESTINATIONS.check(byOwner.getOrDefault(owner, Set.of()).size() + 1L);
-            sources.requireRoomFor(address);
         }
         Destination destination =
                 new Destination(rows.nextId(), address, owner, OwnSettings.NONE, policies);

@@ -34,8 +34,11 @@ public record DestinationStorage(StorageGuard guard, GroupView view) {
             refusal = linked == null ? null : guard.admit(linked, bytes);
         }
         if (refusal != null) {
-            throw JmsError.FULL.exception(
-                    FullDestination.describe(target.destination().address(), refusal.text()));
+            JmsAddress full = target.destination().address();
+            throw new FullDestination(
+                    JmsError.FULL,
+                    full,
+                    "The send to the " + full + " was refused: " + refusal.text());
         }
     }
 

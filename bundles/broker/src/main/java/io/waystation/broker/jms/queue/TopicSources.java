@@ -9,6 +9,7 @@ import io.waystation.broker.jms.store.Table;
 import io.waystation.spi.alarm.ReplicaAlarms;
 import io.waystation.wire.jms.DestinationPattern;
 import io.waystation.wire.jms.JmsAddress;
+import io.waystation.wire.jms.MessageRoute;
 
 import org.jspecify.annotations.Nullable;
 
@@ -40,9 +41,26 @@ public final class TopicSources {
         index.requireRoom(patterns);
     }
 
-    /** Throws if a new destination would be a consumer queue, and exceed a limit as such. */
-    void requireRoomFor(JmsAddress address) {
-        requireRoom(grantedTopics(routeOf(address), address));
+    /** Throws if new destinations would be consumer queues, and exceed a limit as such. */
+    void requireRoomFor(List<JmsAddress> added) {
+        requireRoom(
+                added.stream()
+                        .flatMap(each -> grantedTopics(routeOf(each), each).stream())
+                        .toList());
+    }
+
+    /**
+     * Subscribes a queue of a saved route to its topics, if the built-in route would wait for that
+     * once the saved one is gone. Otherwise the queue would silently miss messages, even while it
+     * has consumers.
+     */
+    public void keepSubscribed(Subscription queue) {
+        DestinationPattern topic =
+                MessageRoute.BUILT_IN.topicOf(queue.destination().address().name());
+        if (topic != null && queue.sources.isEmpty() && queue.fedBy.equals(List.of(topic))) {
+            attach(queue, queue.fedBy);
+            rows.checkpoint();
+        }
     }
 
     /** Gives a subscription without sources the messages of all topics that match a pattern. */

@@ -419,6 +419,11 @@ public final class ClientRequests {
         public void deleteTemporaries(ClientConnection connection) {
             temporaries.deleteAll(connection);
         }
+
+        @Override
+        public boolean hasActiveBranch(ClientConnection connection) {
+            return branches.hasActive(connection);
+        }
     }
 
     private <T> void releaseEach(Collection<T> resources, Consumer<T> release) {

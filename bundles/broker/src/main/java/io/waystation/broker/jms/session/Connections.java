@@ -66,6 +66,9 @@ final class Connections {
         void releaseSessions(ClientConnection connection, boolean isLost);
 
         void deleteTemporaries(ClientConnection connection);
+
+        /** Returns whether the loss of the connection would roll back an XA branch. */
+        boolean hasActiveBranch(ClientConnection connection);
     }
 
     Connections(
@@ -231,12 +234,13 @@ final class Connections {
 
     /**
      * Closes a connection. If it holds nothing that another could want, its rows are deleted with a
-     * later commit. A failover before that only lets it time out.
+     * later commit. A failover before that lets it time out as lost, which an unprepared XA branch
+     * would not survive.
      */
     void disconnect(ClientConnection connection) {
         byLink.remove(connection.link);
         closed.add(connection);
-        if (connection.holdsNothing()) {
+        if (connection.holdsNothing() && !resources.hasActiveBranch(connection)) {
             resources.deleteTemporaries(connection);
             byId.remove(connection.id);
         } else {

@@ -422,11 +422,17 @@ final class Publisher {
                         ? Long.MAX_VALUE
                         : target.destination().settings().blockTimeoutMs();
         JmsError error = couldFit && terms.blockedMs < timeoutMs ? JmsError.BLOCKED : JmsError.FULL;
-        throw error.exception(
-                FullDestination.describe(
-                        target.destination().address(),
-                        target.counters().depth(),
-                        target.counters().bytes()));
+        JmsAddress full = target.destination().address();
+        throw new FullDestination(
+                error,
+                full,
+                "The "
+                        + full
+                        + " is full ("
+                        + target.counters().depth()
+                        + " messages, "
+                        + target.counters().bytes()
+                        + " bytes); consume messages or raise its quota");
     }
 
     private RoutedMessage write(Plan plan, byte[] encoded, List<Long> chunks) {

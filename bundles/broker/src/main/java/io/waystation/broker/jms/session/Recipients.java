@@ -79,7 +79,7 @@ final class Recipients {
     }
 
     private void visit(Destination destination) {
-        Set<Long> virtual = HashSet.newHashSet(1);
+        List<StoredRoute> virtual = new ArrayList<>(1);
         boolean isForwarded = false;
         for (StoredRoute each : destination.routesIn(catalog.routes())) {
             if (message != null && !each.selector().matches(message.envelope, 1)) {
@@ -87,7 +87,7 @@ final class Recipients {
             }
             isForwarded |= message != null && each.route().isForward();
             if (each.route().isVirtual()) {
-                virtual.add(each.id());
+                virtual.add(each);
             } else {
                 each.route().to().forEach(target -> reach(catalog.get(target.address())));
             }
@@ -95,7 +95,8 @@ final class Recipients {
         for (Subscription subscription : catalog.sources().recipients(destination)) {
             StoredRoute route = subscription.route();
             if (route != null && subscription.destination() != destination) {
-                if (virtual.contains(route.id())) {
+                String queue = subscription.destination().address().name();
+                if (virtual.stream().anyMatch(each -> each.sharesQueueWith(route, queue))) {
                     reach(subscription.destination());
                 }
             } else if (!isForwarded && accepts(subscription, destination)) {

@@ -31,7 +31,8 @@ final class SendCredits {
     private final QueueStore store;
     private final DestinationStorage storage;
 
-    // The sessions that were granted credit in this period, and in the previous one.
+    // The sessions that were granted credit in this period, and in the previous one. They count at
+    // each destination that stores their messages, because routes can lead many sources to it.
     private Map<JmsAddress, Set<Holder>> holders = new HashMap<>();
     private Map<JmsAddress, Set<Holder>> formerHolders = Map.of();
     private long periodStartNs;
@@ -79,22 +80,24 @@ final class SendCredits {
             return false;
         }
         Destination destination = store.catalog().find(address);
-        long sessions =
-                1L
-                        + holders.getOrDefault(address, Set.of()).size()
-                        + formerHolders.getOrDefault(address, Set.of()).size();
-        boolean isGranted = destination != null && promiseRoom(destination, sessions);
-        if (isGranted) {
-            holders.computeIfAbsent(address, _ -> new HashSet<>()).add(holder);
-        }
-        return isGranted;
+        return destination != null
+                && promiseRoom(holder, Recipients.possible(store.catalog(), destination));
     }
 
-    private boolean promiseRoom(Destination destination, long sessions) {
+    private boolean promiseRoom(Holder holder, List<Subscription> targets) {
+        long sessions = 1;
+        for (Subscription target : targets) {
+            JmsAddress address = target.destination().address();
+            sessions =
+                    Math.max(
+                            sessions,
+                            1L
+                                    + holders.getOrDefault(address, Set.of()).size()
+                                    + formerHolders.getOrDefault(address, Set.of()).size());
+        }
         long messages = sessions * JmsProtocol.UNCONFIRMED_SENDS_MAX;
         // A session waits only after the send that has filled its window.
         long bytes = sessions * (JmsProtocol.UNCONFIRMED_BYTES_MAX + JmsProtocol.REQUEST_BYTES_MAX);
-        var targets = Recipients.possible(store.catalog(), destination);
         for (Subscription target : targets) {
             // How near a linked topic is to its quota is not known here.
             if (!target.accepts(messages, bytes)
@@ -106,7 +109,11 @@ final class SendCredits {
         if (!store.payloads().hasRoom(bytes)) {
             return false;
         }
-        targets.forEach(target -> target.promise(messages, bytes));
+        for (Subscription target : targets) {
+            target.promise(messages, bytes);
+            holders.computeIfAbsent(target.destination().address(), _ -> new HashSet<>())
+                    .add(holder);
+        }
         return true;
     }
 }

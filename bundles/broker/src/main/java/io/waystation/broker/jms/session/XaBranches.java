@@ -187,13 +187,22 @@ public final class XaBranches {
      */
     void abortAll(ClientConnection connection) {
         for (XaBranch branch : branches.values()) {
-            if (branch.state == State.ACTIVE
-                    && (branch.connection == connection.number
-                            || branch.joined.contains(connection.number))) {
+            if (isActiveOn(branch, connection)) {
                 branch.mayBeReplayed = connection.holder != 0;
                 abort(branch);
             }
         }
+    }
+
+    /** Returns whether {@link #abortAll} would roll back a branch. */
+    boolean hasActive(ClientConnection connection) {
+        return branches.values().stream().anyMatch(branch -> isActiveOn(branch, connection));
+    }
+
+    private static boolean isActiveOn(XaBranch branch, ClientConnection connection) {
+        return branch.state == State.ACTIVE
+                && (branch.connection == connection.number
+                        || branch.joined.contains(connection.number));
     }
 
     void reportLimits(ReplicaAlarms alarms) {

@@ -96,7 +96,7 @@ public final class JmsProcessor {
                     @Override
                     public void failed(WireException error) {
                         link.addUnanswered(-bytes);
-                        channel.respond(error.response(request));
+                        channel.respond(JmsError.response(request, error));
                         if (operation == JmsOperation.OPEN_ACKNOWLEDGEMENTS) {
                             link.close();
                         }

@@ -80,6 +80,9 @@ final class PolicySection implements Section {
         Map<String, String> after = new LinkedHashMap<>(before);
         read(entry).forEach((setting, value) -> after.put(setting.key(), value.toString()));
         PolicyRules.parse(pattern, after);
+        if (!after.equals(before)) {
+            policies.checkLevel(pattern, after);
+        }
         if ("".equals(after.get(EXPIRY_QUEUE)) && !"".equals(before.get(EXPIRY_QUEUE))) {
             entry.require(
                     existing.isEmpty()

@@ -8,6 +8,7 @@ import io.waystation.spi.text.Text;
 import io.waystation.wire.jms.MessageRoute;
 import io.waystation.wire.jms.RouteRules;
 
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,18 +24,20 @@ final class RouteSection implements Section {
 
     private final JmsMessageRoutes routes;
     private final JmsManagement jms;
-    private final boolean isJmsInUse;
 
     /** The routes as they will be after the entries so far. */
     private final Map<String, MessageRoute> planned = new TreeMap<>();
 
+    /** The routes as they are after the steps that have run. */
+    private final Map<String, MessageRoute> saved = new HashMap<>();
+
     RouteSection(JmsMessageRoutes routes, JmsManagement jms, boolean isJmsInUse) {
         this.routes = routes;
         this.jms = jms;
-        this.isJmsInUse = isJmsInUse;
         if (isJmsInUse) {
             routes.saved().forEach(route -> planned.put(route.name(), route));
         }
+        saved.putAll(planned);
     }
 
     @Override
@@ -79,7 +82,12 @@ final class RouteSection implements Section {
                 seen == null ? null : settings(seen),
                 settings(route),
                 note,
-                () -> routes.put(name, from, to, mode, selector));
+                () -> save(route));
+    }
+
+    private void save(MessageRoute route) {
+        routes.put(JmsMessageRoute.of(route), saved::values);
+        saved.put(route.name(), route);
     }
 
     private void check(Fields entry, MessageRoute route) {
@@ -87,9 +95,6 @@ final class RouteSection implements Section {
             throw Rejection.ROUTE_RESTRICTED.exception();
         }
         RouteRules.check(planned.values(), route);
-        // Asking would make a broker group the JMS home for good.
-        if (isJmsInUse) {
-            entry.check(SELECTOR, () -> routes.check(route));
-        }
+        entry.check(SELECTOR, () -> routes.check(route));
     }
 }

@@ -9,6 +9,7 @@ import io.waystation.management.cluster.Polling;
 import io.waystation.management.core.connect.Cluster;
 import io.waystation.spi.text.Text;
 import io.waystation.wire.ResponseCode;
+import io.waystation.wire.WireException;
 import io.waystation.wire.jms.JmsAddress;
 import io.waystation.wire.jms.JmsCommand;
 import io.waystation.wire.jms.JmsError;
@@ -23,6 +24,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /** Sends management commands to the JMS home group, and translates its errors. Thread-safe. */
 public record JmsCalls(Cluster cluster) {
@@ -115,6 +117,24 @@ public record JmsCalls(Cluster cluster) {
 
     public static JmsFields withArguments(JmsFields request, Map<String, ?> arguments) {
         return request.with(JmsField.PROPERTIES, new HashMap<String, @Nullable Object>(arguments));
+    }
+
+    /** Applies one of the broker's rules in advance, and translates its error. */
+    static <T> T valid(Supplier<T> validation) {
+        try {
+            return validation.get();
+        } catch (WireException e) {
+            throw new ManagementException(Reason.INVALID, ClientErrors.text(e), e);
+        }
+    }
+
+    /** Like {@link #valid}, for a rule without a result. */
+    static void check(Runnable rule) {
+        boolean _ =
+                valid(() -> {
+                    rule.run();
+                    return true;
+                });
     }
 
     static String validName(String name) {

@@ -4,15 +4,14 @@ import io.waystation.client.WaystationException;
 import io.waystation.management.Action;
 import io.waystation.management.ActionContext;
 import io.waystation.management.Change;
-import io.waystation.management.ClientErrors;
 import io.waystation.management.Default;
 import io.waystation.management.Endpoint;
 import io.waystation.management.ManagementException;
-import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.Rejection;
 import io.waystation.management.Role;
 import io.waystation.management.core.connect.Cluster;
-import io.waystation.wire.WireException;
+import io.waystation.spi.cluster.ClusterFeatures;
+import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.wire.jms.JmsCommand;
 import io.waystation.wire.jms.JmsError;
 import io.waystation.wire.jms.JmsField;
@@ -20,6 +19,7 @@ import io.waystation.wire.jms.JmsFields;
 import io.waystation.wire.jms.MessageRoute;
 import io.waystation.wire.jms.RouteRules;
 
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -36,8 +36,11 @@ public final class JmsMessageRoutes {
     private final ActionContext context;
     private final JmsCalls broker;
     private final JmsManagement jms;
+    private final ClusterFeatures features;
 
-    public JmsMessageRoutes(ActionContext context, Cluster cluster, JmsManagement jms) {
+    public JmsMessageRoutes(
+            ActionContext context, Cluster cluster, JmsManagement jms, ClusterFeatures features) {
+        this.features = features;
         this.context = context;
         this.broker = new JmsCalls(cluster);
         this.jms = jms;
@@ -84,21 +87,24 @@ public final class JmsMessageRoutes {
                 PUT_JMS_ROUTE,
                 () -> {
                     MessageRoute route =
-                            valid(() -> MessageRoute.parse(name, from, to, mode, selector));
+                            parse(new JmsMessageRoute(name, from, to, mode, selector, false));
                     check(route);
                     List<MessageRoute> saved = read();
-                    return valid(() -> {
-                        RouteRules.check(saved, route);
-                        return RouteAccess.of(jms.clientRules(), jms.mayLink(), route, saved);
-                    });
+                    JmsCalls.check(() -> RouteRules.check(saved, route));
+                    return access(route, saved);
                 });
     }
 
     /** Throws if the broker would refuse a route's selector, or cannot store routes yet. */
     public void check(MessageRoute route) {
-        JmsFields _ =
-                context.preview(
-                        PUT_JMS_ROUTE, () -> call(JmsCommand.CHECK_ROUTE, route.attributes()));
+        JmsFields _ = context.preview(PUT_JMS_ROUTE, () -> submit(JmsCommand.CHECK_ROUTE, route));
+    }
+
+    /** Returns who would gain access through a route, given the {@link #saved} ones. */
+    public RouteAccess access(MessageRoute route, Collection<MessageRoute> saved) {
+        return context.preview(
+                PUT_JMS_ROUTE,
+                () -> RouteAccess.of(jms.clientRules(), jms.mayLink(), route, saved));
     }
 
     /**
@@ -111,24 +117,41 @@ public final class JmsMessageRoutes {
             summary = "Creates or replaces a route, which needs the role in JMS_LINK_ROLE")
     public JmsMessageRoute put(
             String name, String from, List<String> to, String mode, @Default("") String selector) {
+        return put(new JmsMessageRoute(name, from, to, mode, selector, false), this::saved);
+    }
+
+    /** Saves a route for a caller that knows the saved ones, such as one that saves many. */
+    public JmsMessageRoute put(JmsMessageRoute written, Supplier<Collection<MessageRoute>> saved) {
+        String text =
+                "%s %s to %s %s"
+                        .formatted(written.mode(), written.from(), written.to(), written.selector())
+                        .strip();
         boolean mayPut = jms.mayLink();
-        String access = mayPut ? preview(name, from, to, mode, selector).describe() + "; " : "";
-        return context.apply(
+        MessageRoute route;
+        String access;
+        try {
+            route = parse(written);
+            access = mayPut ? access(route, saved.get()).describe() + "; " : "";
+        } catch (ManagementException e) {
+            // The audit log records a failed attempt too.
+            return context.apply(
+                    PUT_JMS_ROUTE,
+                    new Change(written.name(), "", text),
+                    () -> {
+                        throw e;
+                    });
+        }
+        context.change(
                 PUT_JMS_ROUTE,
-                new Change(
-                        name,
-                        "",
-                        "%s%s %s to %s %s".formatted(access, mode, from, to, selector).strip()),
+                new Change(route.name(), "", access + text),
                 () -> {
-                    MessageRoute route =
-                            valid(() -> MessageRoute.parse(name, from, to, mode, selector));
                     if (mayPut) {
-                        call(JmsCommand.PUT_ROUTE, route.attributes());
-                    } else if (!read().contains(route)) {
+                        submit(JmsCommand.PUT_ROUTE, route);
+                    } else if (!saved.get().contains(route)) {
                         throw Rejection.ROUTE_RESTRICTED.exception();
                     }
-                    return JmsMessageRoute.of(route);
                 });
+        return JmsMessageRoute.of(route);
     }
 
     @Endpoint(
@@ -146,11 +169,15 @@ public final class JmsMessageRoutes {
         return broker.call(command, JmsCalls.withArguments(new JmsFields(), arguments));
     }
 
-    private static <T> T valid(Supplier<T> validation) {
-        try {
-            return validation.get();
-        } catch (WireException e) {
-            throw new ManagementException(Reason.INVALID, ClientErrors.text(e), e);
-        }
+    /** A master of the previous release would only answer that it does not know the command. */
+    private JmsFields submit(JmsCommand command, MessageRoute route) {
+        JmsCalls.check(() -> RouteRules.checkLevel(features.isEnabled(FeatureLevel.V7)));
+        return call(command, route.attributes());
+    }
+
+    private static MessageRoute parse(JmsMessageRoute route) {
+        return JmsCalls.valid(() ->
+                MessageRoute.parse(
+                        route.name(), route.from(), route.to(), route.mode(), route.selector()));
     }
 }

@@ -4,16 +4,16 @@ import io.waystation.management.Action;
 import io.waystation.management.ActionContext;
 import io.waystation.management.Body;
 import io.waystation.management.Change;
-import io.waystation.management.ClientErrors;
 import io.waystation.management.Endpoint;
-import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.Role;
 import io.waystation.management.core.connect.Cluster;
-import io.waystation.wire.WireException;
+import io.waystation.spi.cluster.ClusterFeatures;
+import io.waystation.spi.cluster.FeatureLevel;
+import io.waystation.wire.jms.AddressPattern;
 import io.waystation.wire.jms.JmsCommand;
 import io.waystation.wire.jms.JmsFields;
-import io.waystation.wire.jms.PolicyPattern;
+import io.waystation.wire.jms.PolicyRules;
 
 import java.util.HashMap;
 import java.util.List;
@@ -32,8 +32,11 @@ public final class JmsPolicies {
     private final ActionContext context;
     private final JmsCalls broker;
     private final JmsManagement jms;
+    private final ClusterFeatures features;
 
-    public JmsPolicies(ActionContext context, Cluster cluster, JmsManagement jms) {
+    public JmsPolicies(
+            ActionContext context, Cluster cluster, JmsManagement jms, ClusterFeatures features) {
+        this.features = features;
         this.context = context;
         this.broker = new JmsCalls(cluster);
         this.jms = jms;
@@ -60,7 +63,7 @@ public final class JmsPolicies {
         return context.preview(
                 PUT_JMS_POLICY,
                 () -> {
-                    PolicyPattern pattern = parse(name);
+                    AddressPattern pattern = parse(name);
                     return jms.destinations().stream()
                             .filter(each ->
                                     pattern.matches(
@@ -83,6 +86,7 @@ public final class JmsPolicies {
                                 "JMS_PATTERN_MISPLACED",
                                 "The pattern belongs in the path, not among the settings");
                     }
+                    checkLevel(name, settings);
                     Map<String, String> arguments = new HashMap<>(settings);
                     arguments.put(PATTERN, parse(name).text());
                     broker.call(
@@ -107,11 +111,16 @@ public final class JmsPolicies {
                                         new JmsFields(), Map.of(PATTERN, parse(name).text()))));
     }
 
-    private static PolicyPattern parse(String pattern) {
-        try {
-            return PolicyPattern.parse(pattern);
-        } catch (WireException e) {
-            throw new ManagementException(Reason.INVALID, ClientErrors.text(e), e);
-        }
+    /**
+     * Throws if the cluster cannot store a policy yet. A master of the previous release would take
+     * a prefix for a part of the name.
+     */
+    public void checkLevel(String pattern, Map<String, String> settings) {
+        JmsCalls.check(() ->
+                PolicyRules.checkLevel(pattern, settings, features.isEnabled(FeatureLevel.V7)));
+    }
+
+    private static AddressPattern parse(String pattern) {
+        return JmsCalls.valid(() -> AddressPattern.parse(pattern));
     }
 }

@@ -8,6 +8,7 @@ import io.waystation.wire.jms.AddressPattern;
 import io.waystation.wire.jms.MessageRoute;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.function.BiPredicate;
 
@@ -27,7 +28,10 @@ public record RouteAccess(
         List<String> readSource) {
 
     static RouteAccess of(
-            AccessRules rules, boolean permitted, MessageRoute route, List<MessageRoute> saved) {
+            AccessRules rules,
+            boolean permitted,
+            MessageRoute route,
+            Collection<MessageRoute> saved) {
         List<MessageRoute> others = new ArrayList<>(saved);
         others.removeIf(each -> each.name().equals(route.name()));
         others.add(MessageRoute.BUILT_IN);
@@ -89,7 +93,7 @@ public record RouteAccess(
         for (AddressPattern pattern : patterns) {
             var names =
                     new JmsNames(
-                            pattern.address().isQueue(),
+                            pattern.isLimitedToQueues(),
                             pattern.names().segments(),
                             pattern.names()::matches);
             if (names.find(user.topics(), each -> each.includes(permission) == isAllowed) != null) {
