@@ -305,6 +305,10 @@ public final class JmsField<T> {
      */
     public static final JmsField<Long> PURGED_UNTIL = define(132, "PURGED_UNTIL", FieldType.LONG);
 
+    /** An opaque reference to a listed scheduled message, with which its body can be read. */
+    public static final JmsField<long[]> SCHEDULED_ROW =
+            define(160, "SCHEDULED_ROW", FieldType.LONGS);
+
     /** True if {@link #FIGURES} must include the age, for which the broker may read its store. */
     public static final JmsField<Boolean> WITH_AGE = define(150, "WITH_AGE", FieldType.FLAG);
 
