@@ -231,9 +231,7 @@ final class JmsLinkAccessTest {
         assertEquals(0, administrator.get("/jms/policies").size());
         administrator.post(
                 "/cluster/finalize-upgrade",
-                Map.of(
-                        "choices",
-                        Map.of("GRPC_NAMESPACES", "separate", "BACKUP_ENCRYPTION", "optional")));
+                Map.of("choices", Map.of("GRPC_NAMESPACES", "separate")));
         node.stop();
         nodes.start(0);
         awaitJms();
