@@ -54,10 +54,10 @@ groups:
         labels: {severity: warning}
         annotations: {summary: "Consumer group {{ $labels.consumer_group }} is {{ $value }} messages behind."}
       - alert: WaystationJmsBacklog
-        expr: max by (cluster, type, destination) (waystation_jms_depth_messages unless waystation_jms_dead_letter_messages) > 100000
+        expr: max by (cluster, type, destination) ((waystation_jms_ready_messages + waystation_jms_held_messages) unless waystation_jms_dead_letter_messages) > 100000
         for: 10m
         labels: {severity: warning}
-        annotations: {summary: "JMS {{ $labels.type }} {{ $labels.destination }} holds {{ $value }} messages."}
+        annotations: {summary: "JMS {{ $labels.type }} {{ $labels.destination }} holds {{ $value }} messages that are due."}
       - alert: WaystationJmsOldMessage
         expr: max by (cluster, type, destination) (waystation_jms_oldest_message_age_seconds unless waystation_jms_dead_letter_messages) > 3600
         for: 1m

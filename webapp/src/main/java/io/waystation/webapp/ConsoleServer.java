@@ -14,6 +14,7 @@ import io.waystation.management.api.HttpApi;
 import io.waystation.management.core.input.InputBudget;
 import io.waystation.management.service.Management;
 import io.waystation.webapp.api.ApiServlet;
+import io.waystation.webapp.api.JolokiaServlet;
 import io.waystation.webapp.api.MetricsAccess;
 import io.waystation.webapp.api.MonitoringServlet;
 import io.waystation.webapp.input.AnonymousConnections;
@@ -289,6 +290,8 @@ public final class ConsoleServer {
         addCommonFilters(context);
         ApiServlet servlet = new ApiServlet(api, anonymous);
         context.addServlet(new ServletHolder(servlet), "/api/v1/*");
+        ServletHolder jolokia = new ServletHolder(new JolokiaServlet(api, anonymous));
+        JolokiaServlet.PATHS.forEach(path -> context.addServlet(jolokia, path));
         ServletHolder monitoring =
                 new ServletHolder(
                         new MonitoringServlet(

@@ -22,7 +22,6 @@ import java.util.Objects;
 /** The servlet that passes HTTP requests to {@link HttpApi}. Thread-safe. */
 public final class ApiServlet extends HttpServlet {
     private static final long serialVersionUID = 1;
-    private static final String BEARER = "Bearer ";
 
     private final transient HttpApi api;
     private final transient AnonymousConnections connections;
@@ -35,18 +34,7 @@ public final class ApiServlet extends HttpServlet {
     @Override
     protected void service(HttpServletRequest request, HttpServletResponse response)
             throws IOException {
-        response.setHeader("Cache-Control", "no-store");
-        ApiResponse target =
-                (status, headers) -> {
-                    if (response.isCommitted()) {
-                        throw new IOException(
-                                "The request failed after a part of its response was sent");
-                    }
-                    response.resetBuffer();
-                    response.setStatus(status);
-                    headers.forEach(response::setHeader);
-                    return response.getOutputStream();
-                };
+        ApiResponse target = targetOf(response);
         // Parse the query string directly. getParameter would also consume a JSON body that is sent
         // with a form content type, as curl does by default.
         Map<String, String> query = new HashMap<>();
@@ -69,16 +57,33 @@ public final class ApiServlet extends HttpServlet {
                 () -> connections.exempt(request));
     }
 
+    static ApiResponse targetOf(HttpServletResponse response) {
+        response.setHeader("Cache-Control", "no-store");
+        return (status, headers) -> {
+            if (response.isCommitted()) {
+                throw new IOException("The request failed after a part of its response was sent");
+            }
+            response.resetBuffer();
+            response.setStatus(status);
+            headers.forEach(response::setHeader);
+            return response.getOutputStream();
+        };
+    }
+
     /** Authenticates a request by its session token or API token. */
     public Operator operator(HttpServletRequest request) {
         return api.authenticate(token(request), request.getRemoteAddr());
     }
 
+    static String token(HttpServletRequest request) {
+        return credentials(request, "Bearer ");
+    }
+
     /** The name of a scheme is case-insensitive (RFC 9110, section 11.1). */
-    private static String token(HttpServletRequest request) {
+    static String credentials(HttpServletRequest request, String scheme) {
         String header = request.getHeader("Authorization");
-        return header == null || !header.regionMatches(true, 0, BEARER, 0, BEARER.length())
+        return header == null || !header.regionMatches(true, 0, scheme, 0, scheme.length())
                 ? ""
-                : header.substring(BEARER.length()).strip();
+                : header.substring(scheme.length()).strip();
     }
 }

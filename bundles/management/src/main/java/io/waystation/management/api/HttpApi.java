@@ -7,7 +7,10 @@ import io.waystation.management.cluster.plugin.PluginFile;
 import io.waystation.management.core.input.InputBudget;
 import io.waystation.management.core.input.Reservation;
 import io.waystation.management.core.rpc.NodeCalls;
+import io.waystation.management.messaging.jms.JmsManagement;
 import io.waystation.management.monitoring.diagnostics.Diagnostics;
+import io.waystation.management.monitoring.jolokia.Jolokia;
+import io.waystation.management.monitoring.metrics.VisibleSample;
 import io.waystation.management.service.Management;
 import io.waystation.management.service.Operator;
 
@@ -19,6 +22,8 @@ import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
+import java.util.Map;
 
 /**
  * Serves the HTTP API at {@code /api/v1}. Credentials are sent in a header, never in a cookie,
@@ -105,6 +110,36 @@ public final class HttpApi {
                     ApiResponse.ApiError.of(
                             Reason.FAILED.because(
                                     "INTERNAL_ERROR", "Internal error; see the node's log")));
+        }
+    }
+
+    /**
+     * Serves one request of the Jolokia protocol. Its own errors are in a body with the status 200,
+     * where its clients look for them.
+     */
+    public void serveJolokia(
+            ApiRequest request,
+            String token,
+            InputStream body,
+            ApiResponse response,
+            Runnable onAuthenticated)
+            throws IOException {
+        try {
+            Operator operator = authenticate(token, request.address());
+            VisibleSample visible = operator.feature(JmsManagement.class).sample();
+            onAuthenticated.run();
+            try (Reservation memory = InputBudget.ofProcess().admit()) {
+                Jolokia jolokia = new Jolokia(visible, memory::add);
+                byte[] requests = memory.readJson(body, Jolokia.BODY_BYTES_MAX);
+                OutputStream out = response.begin(200, Map.of("Content-Type", Json.MEDIA_TYPE));
+                if (request.method().equals("POST")) {
+                    jolokia.post(requests, out);
+                } else {
+                    jolokia.get(request.path(), out);
+                }
+            }
+        } catch (ManagementException e) {
+            response.error(e);
         }
     }
 

@@ -11,7 +11,10 @@ import java.util.stream.Collectors;
 /** Reports the elements and attributes that no translation has read. Stateless. */
 final class UnreadParts {
     static final Text MANAGEMENT =
-            Text.of("ACTIVEMQ_MANAGEMENT", "Waystation has its own console, HTTP API and metrics");
+            Text.of(
+                    "ACTIVEMQ_MANAGEMENT",
+                    "Waystation has its own console, HTTP API and metrics, and read-only Jolokia"
+                            + " instead of JMX");
 
     /** The attributes that tune or name what Waystation does in its own way. */
     private static final Set<String> INTERNAL =
@@ -85,6 +88,12 @@ final class UnreadParts {
                                     "ACTIVEMQ_STORE",
                                     "Waystation has its own store. Move the messages with bridges");
                     case "managementContext" -> MANAGEMENT;
+                    case "statisticsBrokerPlugin" ->
+                            Text.of(
+                                    "ACTIVEMQ_STATISTICS",
+                                    "OpenWire clients get the message counts of the destinations"
+                                            + " that they may use, but no figures of memory or"
+                                            + " subscriptions");
                     case "sslContext" ->
                             Text.of(
                                     "ACTIVEMQ_TLS",

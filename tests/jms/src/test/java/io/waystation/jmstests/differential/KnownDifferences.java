@@ -232,8 +232,8 @@ final class KnownDifferences {
             List.of(
                     refusal(
                                     ANY,
-                                    "A consumer of an advisory topic, except the one from which"
-                                            + " ActiveMQ's client learns of temporary destinations",
+                                    "A consumer of an advisory topic, except OpenWire's for"
+                                        + " [destinations](monitor-activemq.md#list-the-destinations)",
                                     "Use the [metrics and alarms](monitoring.md).")
                             .refusedAs(
                                     "advisory",
@@ -241,12 +241,16 @@ final class KnownDifferences {
                                             "/topic/ActiveMQ.Advisory.Expired.Queue.%s", Map.of())),
                     refusal(
                                     ANY,
-                                    "A send to a statistics or scheduler destination",
+                                    "A send to a scheduler or statistics destination, except"
+                                        + " OpenWire's"
+                                        + " [statistics](monitor-activemq.md#statistics-destinations)"
+                                        + " of destinations and the broker",
                                     "Use the [console](jms-broker.md).")
                             .refusedAs(
-                                    "statistics",
+                                    "Statistics.Subscription",
                                     Examples.sendTo(
-                                            "/queue/ActiveMQ.Statistics.Destination.%s", Map.of())),
+                                            "/queue/ActiveMQ.Statistics.Subscription.%s",
+                                            Map.of())),
                     refusal(
                                     ANY,
                                     "A message with `AMQ_SCHEDULED_PERIOD`, `AMQ_SCHEDULED_REPEAT`"

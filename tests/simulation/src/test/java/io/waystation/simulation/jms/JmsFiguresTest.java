@@ -6,6 +6,7 @@ import static io.waystation.simulation.jms.Requests.ids;
 import static io.waystation.simulation.jms.Requests.message;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.waystation.controller.KeyValues;
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.Test;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -275,6 +277,74 @@ final class JmsFiguresTest {
                 });
         assertEquals(Map.of("measured", 0.0), metrics());
         assertEquals(backlog, alarms(Setting.JMS_BACKLOG_MESSAGES, 1));
+    }
+
+    @Test
+    void separatesReadyHeldAndScheduledMessages() {
+        long dueMs = node.clock.wallMs() + 3_600_000;
+        for (int i = 0; i < 6; i++) {
+            client.send(stamped(ORDERS, "x").with(JmsField.DELIVERY_TIME, i < 3 ? dueMs : null));
+        }
+        client.receive(client.open(ORDERS), 1);
+        node.crash();
+        client.call(JmsOperation.HEARTBEAT, new JmsFields());
+        poll();
+
+        assertEquals(Map.of("depth", 6.0, "ready", 2.0, "held", 1.0, "scheduled", 3.0), states());
+        assertEquals(
+                Map.of(new Cause("JMS_BACKLOG", "queue ORDERS"), 3L),
+                alarms(Setting.JMS_BACKLOG_MESSAGES, 3));
+        assertEquals(Map.of(), alarms(Setting.JMS_BACKLOG_MESSAGES, 4));
+
+        samples.poll(
+                () -> true,
+                request -> {
+                    JmsFields page = client.manage(JmsCommand.MEASURE_DESTINATIONS, request);
+                    List<JmsFields> items = page.get(JmsField.ITEMS);
+                    items.forEach(item ->
+                            item.with(
+                                    JmsField.FIGURES,
+                                    Arrays.copyOf(item.get(JmsField.FIGURES), 11)));
+                    return page.with(JmsField.ITEMS, items);
+                });
+        assertEquals(Map.of("depth", 6.0), states(), "a master of 1.2.0 does not tell them apart");
+    }
+
+    private Map<String, Double> states() {
+        String suffix = "_messages{destination=\"ORDERS\",type=\"queue\"}";
+        Map<String, Double> states = new TreeMap<>();
+        metrics()
+                .forEach((name, value) -> {
+                    if (name.endsWith(suffix)) {
+                        states.put(name.replace(suffix, ""), value);
+                    }
+                });
+        return states;
+    }
+
+    @Test
+    void aClientMeasuresAPatternInPages() {
+        for (int from = 0; from < 1_500; from += 500) {
+            client.send(
+                    IntStream.range(from, from + 500)
+                            .mapToObj(i -> stamped(JmsAddress.queue(i % 2 + ".q" + i), "x"))
+                            .toArray(JmsFields[]::new));
+        }
+        JmsFields request = fields(JmsField.DESTINATION, JmsAddress.queue("1.*"));
+
+        JmsFields first = client.call(JmsOperation.MEASURE, request);
+        JmsFields last =
+                client.call(
+                        JmsOperation.MEASURE,
+                        request.with(JmsField.CURSOR, first.get(JmsField.CURSOR)));
+
+        assertEquals(
+                IntStream.range(0, 750).mapToObj(i -> "1.q" + (2 * i + 1)).toList(),
+                Stream.of(first, last)
+                        .flatMap(page -> page.get(JmsField.ITEMS).stream())
+                        .map(item -> item.get(JmsField.DESTINATION).name())
+                        .toList());
+        assertFalse(last.has(JmsField.CURSOR));
     }
 
     @Test

@@ -38,7 +38,8 @@ public enum Setting {
     JMS_BACKLOG_MESSAGES(
             new Whole(0, 1_000_000_000_000L),
             100_000,
-            "Depth of a JMS destination at which an alarm is raised. 0 disables the alarm."),
+            "Ready and held messages of a JMS destination at which an alarm is raised. 0 disables"
+                    + " the alarm."),
     JMS_AGE_SECONDS(
             new Whole(0, 1_000_000_000),
             3_600,

@@ -21,6 +21,7 @@ import io.waystation.management.Role;
 import io.waystation.management.core.connect.Cluster;
 import io.waystation.management.monitoring.metrics.JmsSample;
 import io.waystation.management.monitoring.metrics.JmsSamples;
+import io.waystation.management.monitoring.metrics.VisibleSample;
 import io.waystation.wire.jms.JmsAddress;
 import io.waystation.wire.jms.JmsCommand;
 import io.waystation.wire.jms.JmsField;
@@ -42,6 +43,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 
 /** Manages JMS destinations, subscriptions and transactions for one operator. Thread-safe. */
 public final class JmsManagement {
@@ -88,6 +90,14 @@ public final class JmsManagement {
     /** Returns all queues and topics, sorted by name. */
     public List<JmsDestination> destinations() {
         return describe(null).stream().sorted(Comparator.comparing(JmsDestination::name)).toList();
+    }
+
+    /** Returns the latest sample of the queues and topics that the user may see. */
+    public VisibleSample sample() {
+        Predicate<Resource> isPermitted = context.permitted(SEE_JMS);
+        return new VisibleSample(
+                context.filtered().read(SEE_JMS, samples::latest),
+                load -> isPermitted.test(Resource.destination(load.name())));
     }
 
     /** Returns a destination, and has it charted from now on. */

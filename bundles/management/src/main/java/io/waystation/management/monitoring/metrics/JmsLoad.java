@@ -49,9 +49,12 @@ public record JmsLoad(
         return Resource.destination(subject.substring(subject.indexOf(' ') + 1));
     }
 
-    /** Returns the depth, or 0 for a dead-letter queue, which is not expected to be consumed. */
+    /**
+     * Returns the messages that are due, or 0 for a dead-letter queue, which is not expected to be
+     * consumed.
+     */
     public long backlog() {
-        return figures.isDeadLetterQueue() ? 0 : figures.depth();
+        return figures.isDeadLetterQueue() ? 0 : figures.depth() - figures.scheduled();
     }
 
     /** Returns the age of the oldest message of the {@link #backlog}; negative if it is unknown. */

@@ -45,6 +45,11 @@ final class JmsMetrics {
         values.set(Metric.JMS_DROPPED_TOTAL, labels, (double) load.dropped());
         values.set(Metric.JMS_EVICTED_SUBSCRIPTIONS_TOTAL, labels, (double) load.evicted());
         values.set(Metric.JMS_REPEATS_TOTAL, labels, (double) load.repeats());
+        if (figures.hasStates()) {
+            values.set(Metric.JMS_READY_MESSAGES, labels, (double) figures.ready());
+            values.set(Metric.JMS_HELD_MESSAGES, labels, (double) figures.held());
+            values.set(Metric.JMS_SCHEDULED_MESSAGES, labels, (double) figures.scheduled());
+        }
         if (figures.oldestAgeMs() != JmsFigures.UNKNOWN_AGE) {
             values.set(Metric.JMS_OLDEST_MESSAGE_AGE_SECONDS, labels, figures.oldestAgeMs() / 1e3);
         }

@@ -60,7 +60,10 @@ public enum Metric {
     // This has the labels "broker_group", "kind", "name", "topic" and "effect".
     RATE_LIMITED_TOTAL("Requests that exceeded the rate limit of a quota on this node."),
     // These have the labels "type" and "destination".
-    JMS_DEPTH_MESSAGES("Unacknowledged messages."),
+    JMS_DEPTH_MESSAGES("Unacknowledged messages: ready, held or scheduled."),
+    JMS_READY_MESSAGES("Messages that wait for a consumer."),
+    JMS_HELD_MESSAGES("Messages that were delivered and are not yet acknowledged."),
+    JMS_SCHEDULED_MESSAGES("Messages that wait for their delivery time."),
     JMS_OLDEST_MESSAGE_AGE_SECONDS("Age of the oldest message that is due."),
     JMS_CONSUMERS("Open consumers."),
     JMS_ENQUEUED_TOTAL("Messages that arrived."),

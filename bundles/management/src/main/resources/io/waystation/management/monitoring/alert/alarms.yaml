@@ -970,7 +970,7 @@
   severity: warning
   scope: queue
   owner: destination
-  condition: a queue or topic holds 100,000 messages (`JMS_BACKLOG_MESSAGES`)
+  condition: a queue or topic holds 100,000 messages that are due (`JMS_BACKLOG_MESSAGES`)
   en:
     title: JMS backlog
     message: JMS {of} holds {value} messages
