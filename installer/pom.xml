@@ -118,6 +118,13 @@
       <groupId>io.waystation</groupId>
       <artifactId>waystation-gateway</artifactId>
       <version>${project.version}</version>
+      <exclusions>
+        <!-- The bundle embeds what it uses of it. -->
+        <exclusion>
+          <groupId>io.netty</groupId>
+          <artifactId>netty-codec-http</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>io.waystation</groupId>
