@@ -4,14 +4,17 @@ import io.waystation.bridge.config.Bridge;
 import io.waystation.bridge.config.Definitions;
 import io.waystation.bridge.run.BridgeStatus;
 import io.waystation.bridge.run.ClusterBridges;
+import io.waystation.bridge.transfer.BridgedQueue;
 import io.waystation.management.Action;
 import io.waystation.management.ActionContext;
 import io.waystation.management.Change;
 import io.waystation.management.Default;
 import io.waystation.management.Endpoint;
+import io.waystation.management.ManagementException;
 import io.waystation.management.Role;
 import io.waystation.management.core.state.KeyValueCache;
 import io.waystation.management.messaging.jms.DestinationKind;
+import io.waystation.spi.cluster.FeatureLevel;
 
 import java.util.List;
 import java.util.function.UnaryOperator;
@@ -50,11 +53,19 @@ public final class Bridges {
     }
 
     @Endpoint(
+            route = "GET /bridges/{name}/queues",
+            action = "SEE_BRIDGES",
+            summary = "Lists the queues of a bridge with their progress")
+    public List<BridgedQueue> queues(String name) {
+        return context.read(SEE_BRIDGES, () -> cluster.queues(name));
+    }
+
+    @Endpoint(
             route = "POST /bridges",
             action = "CHANGE_BRIDGE",
             summary =
-                    "Creates and starts a bridge; the remote destination has the same name by"
-                            + " default")
+                    "Creates and starts a bridge for a destination or a pattern of queues; the"
+                            + " remote destination has the same name by default")
     public BridgeStatus create(
             String name,
             String broker,
@@ -73,11 +84,18 @@ public final class Bridges {
                         false,
                         0,
                         false);
-        context.change(
-                CHANGE_BRIDGE,
-                new Change(name, "", bridge.toString()),
-                () -> Definitions.change(store, all -> all.withNew(bridge)));
+        context.change(CHANGE_BRIDGE, new Change(name, "", bridge.toString()), () -> add(bridge));
         return cluster.settled(name);
+    }
+
+    private void add(Bridge bridge) {
+        // An earlier release would put the messages of all these queues into one.
+        if (bridge.hasPattern() && !store.features().isEnabled(FeatureLevel.V7)) {
+            throw new ManagementException(
+                    ManagementException.Reason.CONFLICT,
+                    store.features().obstacle(FeatureLevel.V7, "A bridge with a pattern"));
+        }
+        Definitions.change(store, all -> all.withNew(bridge));
     }
 
     @Endpoint(
@@ -120,7 +138,8 @@ public final class Bridges {
             route = "DELETE /bridges/{name}",
             action = "CHANGE_BRIDGE",
             summary =
-                    "Deletes a bridge; with force, also if it has messages or replies" + " to move")
+                    "Deletes a bridge; with force, also if messages or replies remain or are"
+                            + " unknown")
     public void delete(String name, @Default("false") boolean force) {
         context.change(
                 CHANGE_BRIDGE,

@@ -2,8 +2,6 @@ package io.waystation.wire.jms;
 
 import io.waystation.wire.CodedMessage;
 
-import java.util.List;
-
 /**
  * The permanent queues, or the permanent topics, whose names match a pattern. It is written as
  * {@code queue://ORDERS.>} or {@code topic://PRICES}. Immutable.
@@ -60,29 +58,7 @@ public final class AddressPattern {
 
     /** Returns whether a destination can match both patterns. */
     public boolean overlaps(AddressPattern other) {
-        if (address.kind() != other.address.kind()) {
-            return false;
-        }
-        List<String> own = names.segments();
-        List<String> others = other.names.segments();
-        for (int i = 0; i < Math.max(own.size(), others.size()); i++) {
-            if (is(DestinationPattern.ANY_SUFFIX, own, i)
-                    || is(DestinationPattern.ANY_SUFFIX, others, i)) {
-                return true;
-            }
-            if (i == own.size()
-                    || i == others.size()
-                    || !(is(own.get(i), others, i)
-                            || is(DestinationPattern.ANY_SEGMENT, own, i)
-                            || is(DestinationPattern.ANY_SEGMENT, others, i))) {
-                return false;
-            }
-        }
-        return true;
-    }
-
-    private static boolean is(String segment, List<String> segments, int index) {
-        return index < segments.size() && segments.get(index).equals(segment);
+        return address.kind() == other.address.kind() && names.overlaps(other.names);
     }
 
     @Override

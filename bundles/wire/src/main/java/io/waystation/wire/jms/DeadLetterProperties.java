@@ -33,4 +33,9 @@ public final class DeadLetterProperties {
     public static final String DETAIL = "JMS_WaystationDetail";
 
     private DeadLetterProperties() {}
+
+    /** Returns whether ActiveMQ Classic gives a name to a dead-letter queue by default. */
+    public static boolean isActiveMqQueue(String name) {
+        return (name + ".").startsWith("ActiveMQ.DLQ.");
+    }
 }

@@ -97,6 +97,29 @@ public final class DestinationPattern implements Comparable<DestinationPattern> 
         return actual.size() == segments.size();
     }
 
+    /** Returns whether a name can match both patterns. */
+    public boolean overlaps(DestinationPattern other) {
+        List<String> own = segments;
+        List<String> others = other.segments;
+        for (int i = 0; i < Math.max(own.size(), others.size()); i++) {
+            if (is(ANY_SUFFIX, own, i) || is(ANY_SUFFIX, others, i)) {
+                return true;
+            }
+            if (i == own.size()
+                    || i == others.size()
+                    || !(is(own.get(i), others, i)
+                            || is(ANY_SEGMENT, own, i)
+                            || is(ANY_SEGMENT, others, i))) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private static boolean is(String segment, List<String> segments, int index) {
+        return index < segments.size() && segments.get(index).equals(segment);
+    }
+
     @Override
     public int compareTo(DestinationPattern other) {
         for (int i = 0; i < Math.max(segments.size(), other.segments.size()); i++) {

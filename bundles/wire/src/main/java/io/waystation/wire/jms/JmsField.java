@@ -325,6 +325,26 @@ public final class JmsField<T> {
     /** In an envelope, the number of the connection that has sent it. */
     public static final JmsField<Long> SENDER = define(20, "SENDER", FieldType.LONG);
 
+    /**
+     * In a bridge's {@code SEND}, the destinations to which the remote broker has copied the
+     * messages, each as a {@link #DESTINATION}. Routes make no second copy for them. Only an
+     * administrator may use this field and the next three, and none of them is stored.
+     */
+    public static final JmsField<List<JmsFields>> COPIED_TO =
+            define(140, "COPIED_TO", FieldType.RECORDS);
+
+    /**
+     * In a bridge's envelope, the destination from which the original of this copy left for the
+     * remote broker. The copy is dropped if a route had made it here too at its {@link #ARRIVAL}.
+     */
+    public static final JmsField<JmsAddress> COPY_OF = define(141, "COPY_OF", FieldType.ADDRESS);
+
+    /** In a delivery to a bridge, a number that orders the arrivals in all destinations. */
+    public static final JmsField<Long> ARRIVAL = define(142, "ARRIVAL", FieldType.LONG);
+
+    /** True in a bridge's envelope if its {@link DeadLetterProperties} make it a dead letter. */
+    public static final JmsField<Boolean> DEAD_LETTER = define(143, "DEAD_LETTER", FieldType.FLAG);
+
     final int tag;
     final FieldType<T> type;
     private final String name;

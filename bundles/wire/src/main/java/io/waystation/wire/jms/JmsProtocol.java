@@ -23,6 +23,9 @@ public final class JmsProtocol {
     /** Maximum length of a destination name, subscription name or client id. */
     public static final int NAME_CHARS_MAX = 255;
 
+    /** Begins the connection id of a bridge to another JMS broker. */
+    public static final String BRIDGE_PREFIX = "waystation-";
+
     /** Maximum length of a message selector. */
     public static final int SELECTOR_CHARS_MAX = 8192;
 

@@ -147,7 +147,7 @@ public record Definitions(List<RemoteBroker> brokers, List<Bridge> bridges) {
         }
         List<Bridge> active = bridges.stream().filter(isActive).toList();
         for (Bridge other : active) {
-            if (other.source().equals(added.source())
+            if (other.source().overlaps(added.source())
                     && (!added.movesTopic() || other.target().equals(added.target()))) {
                 throw Reason.CONFLICT.because(
                         "BRIDGE_SAME_SOURCE",
@@ -173,7 +173,7 @@ public record Definitions(List<RemoteBroker> brokers, List<Bridge> bridges) {
 
     /** The opposite bridges of a topic recognize each other's messages, and do not return them. */
     private static boolean feeds(Bridge first, Bridge next) {
-        return first.target().equals(next.source()) && !first.isOppositeOf(next);
+        return first.target().overlaps(next.source()) && !first.isOppositeOf(next);
     }
 
     private static <T> List<T> plus(List<T> others, T added, int max) {

@@ -2,6 +2,7 @@ package io.waystation.bridge.home;
 
 import io.waystation.wire.RemotingCommand;
 import io.waystation.wire.WireException;
+import io.waystation.wire.jms.JmsAddress;
 import io.waystation.wire.jms.JmsCommand;
 import io.waystation.wire.jms.JmsError;
 import io.waystation.wire.jms.JmsField;
@@ -19,6 +20,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
@@ -91,9 +93,19 @@ public final class HomeLink implements AutoCloseable {
 
     /** Stores encoded envelopes, either all or none, whatever deduplication keys they have. */
     public void send(List<byte[]> envelopes) {
+        send(envelopes, Set.of());
+    }
+
+    /** Like {@link #send(List)}, with {@link JmsField#COPIED_TO}. */
+    public void send(List<byte[]> envelopes, Set<JmsAddress> copiedTo) {
+        List<JmsFields> items =
+                copiedTo.stream()
+                        .map(each -> new JmsFields().with(JmsField.DESTINATION, each))
+                        .toList();
         call(
                 JmsOperation.SEND,
                 new JmsFields()
+                        .with(JmsField.COPIED_TO, items.isEmpty() ? null : items)
                         .with(JmsField.MESSAGES, envelopes)
                         .with(JmsField.NEVER_REPEAT, true));
     }
@@ -101,12 +113,12 @@ public final class HomeLink implements AutoCloseable {
     /**
      * Stores a message with a body of any size together with encoded envelopes, either all or none.
      */
-    public void send(JmsFields message, List<byte[]> companions) {
+    public void send(JmsFields message, List<byte[]> companions, Set<JmsAddress> copiedTo) {
         List<byte[]> all = new ArrayList<>(companions);
         byte[] body = message.find(JmsField.BODY);
         if (body == null || body.length <= JmsProtocol.CHUNK_BYTES_MAX) {
             all.add(message.encode());
-            send(all);
+            send(all, copiedTo);
             return;
         }
         long number = numbers.incrementAndGet();
@@ -123,7 +135,7 @@ public final class HomeLink implements AutoCloseable {
                             .with(JmsField.UPLOAD, number)
                             .with(JmsField.BODY_LENGTH, body.length)
                             .encode());
-            send(all);
+            send(all, copiedTo);
         } catch (WireException e) {
             post(JmsOperation.WRITE_CHUNK, upload.with(JmsField.BODY, null));
             throw e;
@@ -184,10 +196,12 @@ public final class HomeLink implements AutoCloseable {
 
     /** Closes all consumers, and requeues their messages without counting a failed delivery. */
     public void closeConsumers() {
-        for (long number : List.copyOf(consumers.keySet())) {
-            consumers.remove(number);
-            post(JmsOperation.CLOSE_CONSUMER, new JmsFields().with(JmsField.CONSUMER, number));
-        }
+        List.copyOf(consumers.keySet()).forEach(this::closeConsumer);
+    }
+
+    public void closeConsumer(long number) {
+        consumers.remove(number);
+        post(JmsOperation.CLOSE_CONSUMER, new JmsFields().with(JmsField.CONSUMER, number));
     }
 
     @Override

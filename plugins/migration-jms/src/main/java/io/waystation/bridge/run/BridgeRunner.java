@@ -2,10 +2,14 @@ package io.waystation.bridge.run;
 
 import io.waystation.bridge.config.Bridge;
 import io.waystation.bridge.config.RemoteBroker;
+import io.waystation.bridge.home.HomeDestinations;
 import io.waystation.bridge.home.HomeLink;
 import io.waystation.bridge.run.BridgeStatus.State;
+import io.waystation.bridge.transfer.BridgedQueue;
 import io.waystation.bridge.transfer.History;
 import io.waystation.bridge.transfer.HomeSide;
+import io.waystation.bridge.transfer.Moved;
+import io.waystation.bridge.transfer.Peers;
 import io.waystation.bridge.transfer.Transfer;
 import io.waystation.bridge.vendor.VendorClient;
 import io.waystation.bridge.vendor.VendorErrors;
@@ -21,10 +25,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicLong;
 
 import javax.jms.Connection;
 import javax.jms.JMSException;
@@ -60,13 +64,14 @@ final class BridgeRunner {
     private final Bridge bridge;
     private final HomeMaster home;
     private final VendorClients clients;
-    private final AtomicLong moved;
+    private final Moved moved;
     private final History history;
     private final Thread thread;
     private final AtomicBoolean isStopping = new AtomicBoolean();
 
     private volatile @Nullable HomeLink link;
     private volatile @Nullable HomeSide connectedSide;
+    private volatile @Nullable Transfer connectedTransfer;
     private volatile BridgeStatus observed;
     private volatile long observedNs = System.nanoTime();
     private volatile long stoppingNs;
@@ -74,15 +79,21 @@ final class BridgeRunner {
     // Confined to the thread.
     private long retryMs = RETRY_MS_MIN;
     private long backlog = -1;
+    private long scheduled = -1;
     private long setAside = -1;
 
     /** Starts the bridge, and continues the given count of moved messages. */
-    BridgeRunner(Assignment assignment, HomeMaster home, VendorClients clients, AtomicLong moved) {
+    BridgeRunner(
+            Assignment assignment,
+            HomeMaster home,
+            VendorClients clients,
+            Moved moved,
+            Peers peers) {
         this.assignment = assignment;
         this.home = home;
         this.clients = clients;
         this.moved = moved;
-        history = new History(moved);
+        history = new History(moved, peers);
         bridge = assignment.bridge;
         observed =
                 new BridgeStatus(
@@ -90,8 +101,10 @@ final class BridgeRunner {
                         State.STARTING,
                         assignment.master.node(),
                         -1,
+                        -1,
+                        -1,
                         0,
-                        moved.get(),
+                        moved.total(),
                         -1,
                         Text.EMPTY);
         thread = Thread.ofPlatform().daemon().name("bridge-" + bridge.name()).unstarted(this::run);
@@ -108,10 +121,18 @@ final class BridgeRunner {
                         State.FAILED,
                         last.node(),
                         -1,
+                        -1,
+                        -1,
                         0,
-                        moved.get(),
+                        moved.total(),
                         last.setAside(),
                         VendorErrors.unresponsive(bridge.broker()));
+    }
+
+    /** Returns the queues of its pattern, or nothing if they are unknown. */
+    Optional<List<BridgedQueue>> queues() {
+        Transfer transfer = connectedTransfer;
+        return transfer == null ? Optional.empty() : transfer.queues();
     }
 
     /** Keeps the connection to Waystation alive while the thread waits for the remote broker. */
@@ -199,6 +220,7 @@ final class BridgeRunner {
      */
     private void connect() throws JMSException, InterruptedException {
         backlog = -1;
+        scheduled = -1;
         try (HomeLink opened = home.connect(assignment.master, bridge)) {
             link = opened;
             HomeSide side = new HomeSide(bridge, assignment.echoes, opened);
@@ -208,8 +230,10 @@ final class BridgeRunner {
             VendorClient client = clients.of(assignment.broker);
             Connection remote = client.connect();
             try (Transfer transfer = new Transfer(side, remote, client.conversion(), history)) {
+                connectedTransfer = transfer;
                 supervise(transfer, side);
             } finally {
+                connectedTransfer = null;
                 close(remote);
             }
         } finally {
@@ -228,11 +252,17 @@ final class BridgeRunner {
                 measure(side);
                 Text obstacle = transfer.obstacle();
                 State working = bridge.paused() ? State.PAUSED : State.RUNNING;
-                report(
-                        obstacle.isEmpty() ? working : State.BLOCKED,
-                        bridge.movesInbound() ? transfer.remoteBacklog() : backlog,
-                        obstacle);
-                failure = transfer.awaitFailure(MEASUREMENT_INTERVAL);
+                scheduled = bridge.movesInbound() ? transfer.remoteJobs() : scheduled;
+                // A pattern whose queues are not listed yet has neither succeeded nor failed.
+                boolean isListing = bridge.hasPattern() && queues().isEmpty() && obstacle.isEmpty();
+                if (!isListing) {
+                    report(
+                            obstacle.isEmpty() ? working : State.BLOCKED,
+                            bridge.movesInbound() ? transfer.remoteBacklog() : backlog,
+                            obstacle.isEmpty() ? transfer.notice() : obstacle);
+                }
+                failure =
+                        transfer.awaitFailure(isListing ? FIRST_MEASUREMENT : MEASUREMENT_INTERVAL);
                 retryMs = failure.isEmpty() ? RETRY_MS_MIN : retryMs;
                 if (transfer.hasEnded()) {
                     break;
@@ -246,7 +276,9 @@ final class BridgeRunner {
     }
 
     private void measure(HomeSide side) {
-        backlog = bridge.movesInbound() ? -1 : side.backlog();
+        HomeDestinations.Backlog waiting = bridge.movesInbound() ? null : side.backlog();
+        backlog = waiting == null ? -1 : waiting.depth();
+        scheduled = waiting == null ? -1 : waiting.scheduled();
         setAside = side.setAside();
         // It remembers an empty destination, which a later deletion may never find.
         long _ = side.possibleRequests();
@@ -292,10 +324,21 @@ final class BridgeRunner {
             }
         }
         long nowNs = System.nanoTime();
-        long count = moved.get();
+        long count = moved.total();
         double rate = Math.round((count - last.moved()) * 1e10 / (nowNs - observedNs)) / 10.0;
+        long queues = bridge.hasPattern() ? queues().map(List::size).orElse(-1) : 1;
         observed =
-                new BridgeStatus(bridge, state, last.node(), depth, rate, count, setAside, problem);
+                new BridgeStatus(
+                        bridge,
+                        state,
+                        last.node(),
+                        depth,
+                        scheduled,
+                        queues,
+                        rate,
+                        count,
+                        setAside,
+                        problem);
         observedNs = nowNs;
     }
 }

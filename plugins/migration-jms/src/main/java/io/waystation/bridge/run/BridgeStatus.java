@@ -8,6 +8,8 @@ import io.waystation.spi.text.Text;
  *
  * @param node the node that runs it; empty if none is known to
  * @param depth the messages that wait at its source; a lower bound for an inbound bridge
+ * @param scheduled those among them that are not due yet
+ * @param queues the number of queues that its pattern matches; 1 without a pattern
  * @param rate messages per second
  * @param moved the messages moved since this node took the bridge over
  * @param setAside the messages that could not be moved
@@ -18,6 +20,8 @@ public record BridgeStatus(
         State state,
         String node,
         long depth,
+        long scheduled,
+        long queues,
         double rate,
         long moved,
         long setAside,
@@ -42,6 +46,6 @@ public record BridgeStatus(
     }
 
     static BridgeStatus unmeasured(Bridge bridge, State state, Text problem) {
-        return new BridgeStatus(bridge, state, "", -1, 0, -1, -1, problem);
+        return new BridgeStatus(bridge, state, "", -1, -1, -1, 0, -1, -1, problem);
     }
 }

@@ -3,6 +3,7 @@ package io.waystation.bridge.run;
 import io.waystation.bridge.config.Bridge;
 import io.waystation.bridge.config.Definitions;
 import io.waystation.bridge.run.BridgeStatus.State;
+import io.waystation.bridge.transfer.BridgedQueue;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.core.rpc.CallServer;
@@ -28,6 +29,9 @@ public final class ClusterBridges {
     private static final NodeCall<String, Statuses> STATUS =
             new NodeCall<>("bridge.status", String.class, Statuses.class, Duration.ofSeconds(5))
                     .readOnly();
+    private static final NodeCall<String, Queues> QUEUES =
+            new NodeCall<>("bridge.queues", String.class, Queues.class, Duration.ofSeconds(5))
+                    .readOnly();
     private static final NodeCall<String, String> TEST =
             new NodeCall<>("bridge.test", String.class, String.class);
     private static final NodeCall<Deletion, String> DELETE =
@@ -42,6 +46,8 @@ public final class ClusterBridges {
                         + " remote broker's URL, password and files, and start the bridge");
 
     record Statuses(List<BridgeStatus> list) {}
+
+    record Queues(List<BridgedQueue> list) {}
 
     record Deletion(String name, boolean force) {}
 
@@ -61,6 +67,7 @@ public final class ClusterBridges {
     /** Serves the calls of the other nodes until the plugin stops. */
     public void serveOn(CallServer node) {
         node.serve(STATUS, _ -> new Statuses(local.statuses()));
+        node.serve(QUEUES, name -> new Queues(local.queues(name)));
         node.serve(TEST, local::test);
         node.serve(
                 DELETE,
@@ -85,6 +92,13 @@ public final class ClusterBridges {
                         statuses.add(BridgeStatus.unmeasured(each, State.STOPPED, STOPPED)));
         statuses.sort(Comparator.comparing(each -> each.bridge().name()));
         return statuses;
+    }
+
+    /** Returns the progress of a bridge's queues, or throws if they are unknown. */
+    public List<BridgedQueue> queues(String name) {
+        return home.isAtOtherSite()
+                ? local.queues(name)
+                : calls.call(home.find().node(), QUEUES, name).list;
     }
 
     private BridgeStatus standby(Bridge bridge, Definitions all) {

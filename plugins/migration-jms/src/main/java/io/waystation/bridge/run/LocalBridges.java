@@ -5,7 +5,11 @@ import io.waystation.bridge.config.Definitions;
 import io.waystation.bridge.config.RemoteBroker;
 import io.waystation.bridge.home.HomeLink;
 import io.waystation.bridge.run.BridgeRunner.Assignment;
+import io.waystation.bridge.transfer.BridgedQueue;
 import io.waystation.bridge.transfer.HomeSide;
+import io.waystation.bridge.transfer.Moved;
+import io.waystation.bridge.transfer.Peers;
+import io.waystation.bridge.transfer.Remains;
 import io.waystation.internal.env.BackgroundExecutor;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
@@ -24,9 +28,10 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 
 import javax.jms.Connection;
@@ -50,7 +55,8 @@ public final class LocalBridges implements AutoCloseable {
     private final BackgroundExecutor assigning = executor("bridge-assignment");
     private final BackgroundExecutor copying = executor("bridge-files");
     private final Map<String, BridgeRunner> runners = new ConcurrentHashMap<>();
-    private final Map<String, AtomicLong> moved = new ConcurrentHashMap<>();
+    private final Map<String, Moved> moved = new ConcurrentHashMap<>();
+    private final Map<String, Peers> peersByBroker = new ConcurrentHashMap<>();
     private final Set<String> deleting = ConcurrentHashMap.newKeySet();
     private boolean isClosed;
 
@@ -102,6 +108,10 @@ public final class LocalBridges implements AutoCloseable {
                         (runner.isStopping() || !desired.containsValue(runner.assignment))
                                 && runner.stop());
         moved.keySet().retainAll(desired.keySet());
+        Set<String> brokers = new HashSet<>();
+        desired.values().forEach(each -> brokers.add(each.broker().name()));
+        peersByBroker.keySet().retainAll(brokers);
+        brokers.forEach(this::peersOf);
         startMissing(master);
     }
 
@@ -117,10 +127,21 @@ public final class LocalBridges implements AutoCloseable {
                     && !runners.containsKey(name)
                     && oppositesOf(assignment.bridge())
                             .allMatch(each -> desired.containsValue(each.assignment))) {
-                AtomicLong count = moved.computeIfAbsent(name, _ -> new AtomicLong());
-                runners.put(name, new BridgeRunner(assignment, home, clients, count));
+                Moved count = moved.computeIfAbsent(name, _ -> new Moved());
+                Peers peers = peersOf(assignment.broker().name());
+                runners.put(name, new BridgeRunner(assignment, home, clients, count, peers));
             }
         }
+    }
+
+    /** Returns the bridges of a remote broker, after bringing them up to date. */
+    private synchronized Peers peersOf(String broker) {
+        Peers peers = peersByBroker.computeIfAbsent(broker, _ -> new Peers());
+        peers.update(
+                Definitions.in(store).bridges().stream()
+                        .filter(each -> each.broker().equals(broker))
+                        .toList());
+        return peers;
     }
 
     /** An outbound bridge must announce its messages for as long as its opposite receives them. */
@@ -161,6 +182,33 @@ public final class LocalBridges implements AutoCloseable {
                 .filter(each -> !each.isStopping() && brokers.contains(each.assignment.broker()))
                 .map(BridgeRunner::status)
                 .toList();
+    }
+
+    /** Returns the progress of a bridge's queues, or throws if they are unknown. */
+    List<BridgedQueue> queues(String name) {
+        Bridge bridge = Definitions.in(store).bridge(name);
+        BridgeRunner runner = runners.get(name);
+        BridgeStatus status =
+                runner == null
+                        ? BridgeStatus.unmeasured(bridge, BridgeStatus.State.UNKNOWN, Text.EMPTY)
+                        : runner.status();
+        if (!bridge.hasPattern()) {
+            return List.of(
+                    new BridgedQueue(
+                            bridge.destination(),
+                            status.depth(),
+                            status.scheduled(),
+                            status.moved(),
+                            status.problem()));
+        }
+        return Optional.ofNullable(runner)
+                .flatMap(BridgeRunner::queues)
+                .orElseThrow(() ->
+                        Reason.CONFLICT.because(
+                                "BRIDGE_QUEUES_UNKNOWN",
+                                "The queues of bridge {0} are unknown. {1}",
+                                name,
+                                status.problem()));
     }
 
     /** Connects to a remote broker, and returns the name and version of its client. */
@@ -214,48 +262,97 @@ public final class LocalBridges implements AutoCloseable {
             throws InterruptedException {
         try (HomeLink link = home.connect(home.find(), bridge)) {
             HomeSide side = new HomeSide(bridge, null, link);
-            List<Text> obstacles = isForced ? List.of() : side.deletionObstacles(hasCaughtUp);
-            if (!obstacles.isEmpty()) {
-                throw new ManagementException(Reason.CONFLICT, Text.join(". ", obstacles));
-            }
-            // The subscription of a stopped bridge may be in use by the original cluster.
-            if (bridge.movesTopic() && bridge.movesInbound() && !bridge.stopped()) {
-                try {
-                    clients.call(broker, connection -> unsubscribe(connection, bridge, isForced));
-                } catch (ManagementException e) {
-                    if (!isForced) {
-                        throw e;
-                    }
-                    LOG.warn(
-                            "Delete the subscription {} at {} yourself: {}",
-                            bridge.clientId(),
-                            broker.name(),
-                            e.getMessage());
-                }
+            Peers peers = peersOf(broker.name());
+            if (isForced) {
+                abandonSubscription(bridge, broker);
+            } else {
+                finish(
+                        bridge,
+                        broker,
+                        side.deletionObstacles(hasCaughtUp),
+                        new Remains(side, peers));
             }
             // In this order, because a bridge that ran again without its state could repeat
             // messages.
             Definitions.change(store, all -> all.withoutBridge(bridge.name()));
+            moved.remove(bridge.name());
             for (BridgeRunner opposite : oppositesOf(bridge).toList()) {
                 opposite.stopAndWait();
             }
-            side.delete();
+            side.delete(
+                    Definitions.in(store).bridges().stream()
+                            .noneMatch(each -> each.broker().equals(broker.name())));
         }
     }
 
-    private static String unsubscribe(Connection connection, Bridge bridge, boolean isForced)
+    /** Throws if anything remains or is unknown, and otherwise ends the remote subscription. */
+    private void finish(Bridge bridge, RemoteBroker broker, List<Text> atHome, Remains remains) {
+        List<Text> obstacles = new CopyOnWriteArrayList<>(atHome);
+        if (!remains.isIrrelevant() && !bridge.movesInbound()) {
+            obstacles.addAll(remains.inWaystation());
+        } else if (!remains.isIrrelevant()) {
+            try {
+                clients.call(broker, remote -> finishAt(remote, bridge, remains, obstacles));
+            } catch (ManagementException e) {
+                obstacles.add(
+                        Text.of(
+                                "BRIDGE_REMAINS_UNKNOWN",
+                                "What remains at {0} is unknown. If it is gone for good, force the"
+                                        + " deletion. {1}",
+                                broker.name(),
+                                e.text()));
+            }
+        }
+        if (!obstacles.isEmpty()) {
+            throw new ManagementException(Reason.CONFLICT, Text.join(". ", obstacles));
+        }
+    }
+
+    private static String finishAt(
+            Connection remote, Bridge bridge, Remains remains, List<Text> obstacles)
             throws JMSException {
-        connection.setClientID(bridge.clientId());
-        connection.start();
-        try (Session session = connection.createSession(true, Session.SESSION_TRANSACTED)) {
+        if (bridge.movesTopic()) {
+            remote.setClientID(bridge.clientId());
+        }
+        remote.start();
+        obstacles.addAll(remains.atRemoteBroker(remote));
+        if (!bridge.movesTopic()) {
+            return "";
+        }
+        try (Session session = remote.createSession(true, Session.SESSION_TRANSACTED)) {
             MessageConsumer subscriber =
                     session.createDurableSubscriber(
                             session.createTopic(bridge.remoteDestination()), bridge.clientId());
-            if (!isForced && hasMessage(subscriber, connection)) {
-                throw new ManagementException(Reason.CONFLICT, HomeSide.unmoved(bridge));
+            if (hasMessage(subscriber, remote)) {
+                obstacles.add(HomeSide.unmoved(bridge));
             }
         }
-        connection.createSession(false, Session.AUTO_ACKNOWLEDGE).unsubscribe(bridge.clientId());
+        return obstacles.isEmpty() ? unsubscribe(remote, bridge) : "";
+    }
+
+    private void abandonSubscription(Bridge bridge, RemoteBroker broker) {
+        // The subscription of a stopped bridge may be in use by the original cluster.
+        if (!bridge.movesTopic() || !bridge.movesInbound() || bridge.stopped()) {
+            return;
+        }
+        try {
+            clients.call(
+                    broker,
+                    remote -> {
+                        remote.setClientID(bridge.clientId());
+                        return unsubscribe(remote, bridge);
+                    });
+        } catch (ManagementException e) {
+            LOG.warn(
+                    "Delete the subscription {} at {} yourself: {}",
+                    bridge.clientId(),
+                    broker.name(),
+                    e.getMessage());
+        }
+    }
+
+    private static String unsubscribe(Connection remote, Bridge bridge) throws JMSException {
+        remote.createSession(false, Session.AUTO_ACKNOWLEDGE).unsubscribe(bridge.clientId());
         return "";
     }
 

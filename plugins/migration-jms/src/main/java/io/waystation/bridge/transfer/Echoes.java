@@ -51,7 +51,7 @@ final class Echoes {
     /** Stores the remote ids of messages whose {@link Marks#CROSSED_AT} is the given time. */
     static void announce(HomeLink home, JmsAddress queue, long crossedMs, Collection<String> ids) {
         JmsFields envelope = StateRecord.of(TYPE, ids).envelope(queue);
-        home.send(envelope.with(JmsField.TIMESTAMP, crossedMs), List.of());
+        home.send(envelope.with(JmsField.TIMESTAMP, crossedMs), List.of(), Set.of());
     }
 
     /** Returns whether the opposite bridge has sent this very message. */

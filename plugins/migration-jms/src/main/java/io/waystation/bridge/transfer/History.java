@@ -1,21 +1,24 @@
 package io.waystation.bridge.transfer;
 
+import io.waystation.wire.jms.JmsAddress;
+
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicLong;
 
 /** What the successive transfers of a bridge share in memory. Thread-safe. */
 public final class History {
-    final AtomicLong moved;
+    final Moved moved;
+    final Peers peers;
+    private final Map<List<?>, ConnectionLosses> losses = new ConcurrentHashMap<>();
 
-    private final Map<Lane.Source, ConnectionLosses> losses = new ConcurrentHashMap<>();
-
-    /** Creates a history that continues a count of the bridged destination's messages. */
-    public History(AtomicLong moved) {
+    /** Creates a history that continues a count of the bridged messages. */
+    public History(Moved moved, Peers peers) {
         this.moved = moved;
+        this.peers = peers;
     }
 
-    ConnectionLosses lossesOf(Lane.Source source) {
-        return losses.computeIfAbsent(source, _ -> new ConnectionLosses());
+    ConnectionLosses lossesOf(Lane.Source source, JmsAddress local) {
+        return losses.computeIfAbsent(List.of(source, local), _ -> new ConnectionLosses());
     }
 }

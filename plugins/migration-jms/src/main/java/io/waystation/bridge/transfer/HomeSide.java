@@ -2,6 +2,7 @@ package io.waystation.bridge.transfer;
 
 import io.waystation.bridge.config.Bridge;
 import io.waystation.bridge.home.HomeDestinations;
+import io.waystation.bridge.home.HomeDestinations.Backlog;
 import io.waystation.bridge.home.HomeLink;
 import io.waystation.bridge.home.StateQueue;
 import io.waystation.bridge.home.StateRecord;
@@ -14,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
 
 /** What a bridge keeps in Waystation: its state, its queues and its subscription. Thread-safe. */
@@ -29,7 +31,7 @@ public final class HomeSide {
     final JmsAddress aside;
     final @Nullable JmsAddress echoes;
 
-    private final HomeDestinations destinations;
+    final HomeDestinations destinations;
 
     /** The id of the record of the type {@link #ALL_KNOWN}; null while there is none. */
     private final AtomicReference<@Nullable String> allKnown = new AtomicReference<>();
@@ -62,7 +64,9 @@ public final class HomeSide {
 
     /** Creates what is missing, so that messages collect even while the remote broker is down. */
     public void prepare() {
-        destinations.ensure(bridge.localAddress());
+        if (!bridge.hasPattern()) {
+            destinations.ensure(bridge.localAddress());
+        }
         destinations.ensureOwn(aside);
         destinations.ensureOwn(returnAddresses.queue());
         if (subscribes()) {
@@ -84,7 +88,7 @@ public final class HomeSide {
         if (!bridge.movesInbound() || allKnown.get() != null) {
             return 0;
         }
-        long depth = destinations.depth(bridge.localAddress());
+        long depth = backlog().depth();
         if (depth == 0) {
             storeAllKnown();
         }
@@ -104,11 +108,27 @@ public final class HomeSide {
         }
     }
 
-    /** Returns the number of messages that wait for an outbound bridge. */
-    public long backlog() {
-        return subscribes()
-                ? destinations.depth(bridge.localAddress(), bridge.clientId())
-                : destinations.depth(bridge.localAddress());
+    /**
+     * Returns the messages in the bridged destinations, or in an outbound bridge's subscription.
+     */
+    public Backlog backlog() {
+        if (bridge.movesInbound() && !bridge.hasPattern()) {
+            return new Backlog(destinations.depth(bridge.localAddress()), 0, 0);
+        }
+        if (!bridge.hasPattern()) {
+            Backlog own = destinations.backlog(bridge.localAddress(), bridge.clientId());
+            long more = subscribes() ? destinations.unpublished(bridge.localAddress()) : 0;
+            return own.plus(new Backlog(more, more, 0));
+        }
+        Map<JmsAddress, Backlog> all = destinations.backlogs();
+        long more =
+                Remains.unpublished(bridge, destinations, all).values().stream()
+                        .mapToLong(Long::longValue)
+                        .sum();
+        return all.entrySet().stream()
+                .filter(each -> bridge.covers(each.getKey()))
+                .map(Map.Entry::getValue)
+                .reduce(new Backlog(more, more, 0), Backlog::plus);
     }
 
     /**
@@ -197,8 +217,11 @@ public final class HomeSide {
     }
 
     /** Deletes everything but the bridged destination, and an aside queue that holds messages. */
-    public void delete() {
+    public void delete(boolean isLastOfBroker) {
         link.closeConsumers();
+        if (isLastOfBroker) {
+            destinations.delete(new MovedJobs(destinations, bridge).queue());
+        }
         if (subscribes()) {
             destinations.unsubscribe(bridge.localAddress(), bridge.clientId());
         }

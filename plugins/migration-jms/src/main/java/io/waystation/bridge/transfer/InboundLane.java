@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import javax.jms.Destination;
@@ -47,6 +48,7 @@ final class InboundLane extends Lane {
     private static final long BUSY_LINGER_MS = 20;
     private static final long BUSY_BATCH_NS_MAX = TimeUnit.MILLISECONDS.toNanos(200);
     private static final long FULL_PAUSE_MS = 200;
+    private static final long FULL_PATTERN_PAUSE_MS = 2_000;
     private static final long DENIED_PAUSE_MS = 5_000;
 
     /** Each attempt to store a large message writes its body to the log. */
@@ -55,8 +57,11 @@ final class InboundLane extends Lane {
     /** Leaves room for the marks of a reply that is set aside. */
     private static final int HEADER_BYTES_MAX = JmsProtocol.HEADER_BYTES_MAX - 4_096;
 
-    private final MessageConsumer consumer;
-    private final JmsAddress target;
+    private MessageConsumer consumer;
+
+    /** Whether the consumer asks for each message, and so holds none while it is idle. */
+    private boolean pulls;
+
     private final int slot;
     private final RemoteAside aside = new RemoteAside(this);
     private final @Nullable Echoes echoes;
@@ -91,14 +96,42 @@ final class InboundLane extends Lane {
     /** Creates a lane. The slot matters only for replies. */
     InboundLane(
             Transfer transfer, Source source, Session session, MessageConsumer consumer, int slot) {
-        super(transfer, source, session);
+        super(transfer, source, session, transfer.bridge.localAddress());
         this.consumer = consumer;
         this.slot = slot;
-        target = bridge.localAddress();
         echoes =
                 movesTopic() && source == Source.DESTINATION
                         ? new Echoes(transfer.home, bridge.echoQueue())
                         : null;
+    }
+
+    /** Creates a lane for one of a pattern's queues at ActiveMQ Classic. */
+    InboundLane(Transfer transfer, Session session, JmsAddress queue) throws JMSException {
+        super(transfer, Source.DESTINATION, session, queue);
+        slot = 0;
+        echoes = null;
+        pulls = true;
+        consumer = consume();
+    }
+
+    /**
+     * Changes the consumer of a pattern's queue between two batches. Stop prefetching only when the
+     * queue is empty, because Classic can reorder the messages that are returned.
+     */
+    void reopen(boolean prefetches) throws JMSException {
+        consumer.close();
+        pulls = !prefetches;
+        consumer = consume();
+    }
+
+    private MessageConsumer consume() throws JMSException {
+        return session.createConsumer(
+                session.createQueue(local.name() + (pulls ? "?consumer.prefetchSize=0" : "")),
+                transfer.left.excludeFrom(null));
+    }
+
+    private @Nullable Message receive(long timeoutMs) throws JMSException {
+        return pulls ? consumer.receiveNoWait() : consumer.receive(timeoutMs);
     }
 
     /** Returns the number of messages that are received but not stored. Thread-safe. */
@@ -112,11 +145,11 @@ final class InboundLane extends Lane {
     }
 
     @Override
-    void moveBatch() throws JMSException, InterruptedException {
-        Message first = consumer.receive(IDLE_MS);
+    boolean moveBatch() throws JMSException, InterruptedException {
+        Message first = receive(IDLE_MS);
         if (first == null) {
             fullBatch = 0;
-            return;
+            return false;
         }
         fullBatch = collect(first);
         storeAll();
@@ -125,7 +158,7 @@ final class InboundLane extends Lane {
             transfer.left.store(left);
             answered.forEach(transfer.requests::close);
             transfer.restart();
-            return;
+            return true;
         }
         session.commit();
         replaceReceipt(null);
@@ -137,6 +170,7 @@ final class InboundLane extends Lane {
         Stream.of(claimed, stored, answered).forEach(Collection::clear);
         deliveryCounts.clear();
         bytes = 0;
+        return true;
     }
 
     /** Receives a batch, and returns its size if it is full, or else 0. */
@@ -149,32 +183,53 @@ final class InboundLane extends Lane {
             if (count == 1 && !claimed.isEmpty()) {
                 break;
             }
-            if (count == BATCH_MESSAGES_MAX || bytes >= BATCH_BYTES) {
+            if (count == BATCH_MESSAGES_MAX || bytes >= (pulls ? SMALL_BATCH_BYTES : BATCH_BYTES)) {
                 return count;
             }
             boolean isBusy = count >= BUSY_MESSAGES;
             if (System.nanoTime() - startNs > (isBusy ? BUSY_BATCH_NS_MAX : BATCH_NS_MAX)) {
                 break;
             }
-            message = consumer.receive(isBusy ? BUSY_LINGER_MS : LINGER_MS);
+            message = receive(isBusy ? BUSY_LINGER_MS : LINGER_MS);
         }
         return 0;
     }
 
     private void take(Message message) throws JMSException, InterruptedException {
         String id = message.getJMSMessageID();
-        if (id != null && isEcho(id, message)) {
+        if ((id != null && isEcho(id, message))
+                || (transfer.isClassic
+                        && !movesReplies()
+                        && transfer.movedJobs.hasFired(message))) {
             return;
         }
+        JmsFields envelope;
+        Receipts.Key key;
         try {
-            JmsFields envelope = transfer.conversion.toEnvelope(message);
-            Receipts.Key key = id == null ? null : Receipts.Key.of(id, envelope);
-            if (key == null || !(isRepeatedInBatch(key, message) || isStored(key))) {
-                add(key, route(envelope, message.getJMSReplyTo()));
+            envelope = transfer.conversion.toEnvelope(message);
+            key = id == null ? null : Receipts.Key.of(qualified(id), envelope);
+            if (key != null && (isRepeatedInBatch(key, message) || isStored(key))) {
+                return;
             }
+            route(envelope, message.getJMSReplyTo());
+        } catch (JMSException | RuntimeException e) {
+            setAside(message, VendorErrors.summary(e));
+            return;
+        }
+        // It asks Waystation, whose failures are not the message's.
+        if (transfer.isClassic && !movesReplies()) {
+            transfer.origins.describe(message, envelope);
+        }
+        try {
+            add(key, envelope);
         } catch (JMSException | RuntimeException e) {
             setAside(message, VendorErrors.summary(e));
         }
+    }
+
+    /** The copies of a message in several queues of a pattern are equal in all else. */
+    private String qualified(String id) {
+        return bridge.hasPattern() ? local.name() + " " + id : id;
     }
 
     private boolean isEcho(String id, Message message) throws JMSException {
@@ -203,6 +258,7 @@ final class InboundLane extends Lane {
         if (replyTo != null) {
             envelope.with(JmsField.REPLY_TO, transfer.returnAddresses.aliasOf(replyTo));
         }
+        JmsAddress target = source == Source.ASIDE ? Marks.queueOf(properties, bridge) : local;
         if (source == Source.ASIDE) {
             Marks.restore(envelope);
             Marks.restoreDuplicateId(properties);
@@ -291,7 +347,9 @@ final class InboundLane extends Lane {
      */
     private void addNotice(String kind, @Nullable String id, JmsFields notice) throws JMSException {
         Receipts.Key key =
-                id == null ? null : new Receipts.Key(kind + " " + bridge.retries() + " " + id, "");
+                id == null
+                        ? null
+                        : new Receipts.Key(kind + " " + bridge.retries() + " " + qualified(id), "");
         if (key == null || !isStored(key)) {
             add(key, notice);
         }
@@ -330,7 +388,7 @@ final class InboundLane extends Lane {
         held = 0;
     }
 
-    private static boolean isRefusal(WireException e) {
+    static boolean isRefusal(WireException e) {
         return switch (JmsError.of(e.responseCode())) {
             case FULL, LIMIT_EXCEEDED, INVALID_DESTINATION -> true;
             default -> false;
@@ -349,14 +407,18 @@ final class InboundLane extends Lane {
                     item.companions);
         }
         if (refusal.responseCode() == JmsError.INVALID_DESTINATION.code()) {
-            throw refusal;
+            if (!bridge.hasPattern() || !bridge.covers(address)) {
+                throw refusal;
+            }
+            transfer.destinations.ensure(address);
         }
         report(
                 Text.of(
                         "BRIDGE_WAITS",
                         "The bridge waits for room in Waystation: {0}",
                         refusal.getMessage()));
-        transfer.pause(item.encoded == null ? UPLOAD_PAUSE_MS : FULL_PAUSE_MS);
+        long pauseMs = bridge.hasPattern() ? FULL_PATTERN_PAUSE_MS : FULL_PAUSE_MS;
+        transfer.pause(item.encoded == null ? UPLOAD_PAUSE_MS : pauseMs);
         return item;
     }
 
@@ -366,18 +428,22 @@ final class InboundLane extends Lane {
                 Receipts.of(Stream.of(claimed, stored, keys).flatMap(List::stream).toList());
         List<byte[]> envelopes = new ArrayList<>(List.of(transfer.state.envelope(next)));
         part.forEach(each -> envelopes.addAll(each.companions));
+        Map<JmsAddress, Long> counts =
+                part.stream()
+                        .map(each -> each.envelope.get(JmsField.DESTINATION))
+                        .filter(each -> !movesReplies() && bridge.covers(each))
+                        .collect(Collectors.groupingBy(each -> each, Collectors.counting()));
+        Set<JmsAddress> copiedTo = new HashSet<>();
+        counts.keySet().forEach(each -> copiedTo.addAll(transfer.remoteCopies(each)));
         if (part.getFirst().encoded == null) {
-            transfer.home.send(part.getFirst().envelope, envelopes);
+            transfer.home.send(part.getFirst().envelope, envelopes, copiedTo);
         } else {
             part.forEach(each -> envelopes.add(each.encoded));
-            transfer.home.send(envelopes);
+            transfer.home.send(envelopes, copiedTo);
         }
         stored.addAll(keys);
         replaceReceipt(next);
-        transfer.moved.addAndGet(
-                part.stream()
-                        .filter(each -> each.envelope.get(JmsField.DESTINATION).equals(target))
-                        .count());
+        counts.forEach(transfer.moved::add);
     }
 
     private void replaceReceipt(@Nullable StateRecord next) {

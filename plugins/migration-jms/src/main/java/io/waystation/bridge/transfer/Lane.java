@@ -3,6 +3,7 @@ package io.waystation.bridge.transfer;
 import io.waystation.bridge.config.Bridge;
 import io.waystation.bridge.vendor.VendorErrors;
 import io.waystation.spi.text.Text;
+import io.waystation.wire.jms.JmsAddress;
 
 import java.util.concurrent.TimeUnit;
 
@@ -17,6 +18,9 @@ abstract sealed class Lane permits InboundLane, OutboundLane {
 
     /** A batch ends with the message that reaches this size. */
     static final int BATCH_BYTES = 1 << 20;
+
+    /** The same for most queues of a pattern, because a thousand of them may hold a batch. */
+    static final int SMALL_BATCH_BYTES = 64 << 10;
 
     /** How long a lane waits for a message before it checks whether it must stop. */
     static final long IDLE_MS = 500;
@@ -37,18 +41,22 @@ abstract sealed class Lane permits InboundLane, OutboundLane {
     final Source source;
     final Session session;
 
+    /** The bridged destination in Waystation; a pattern only in a lane that serves all queues. */
+    final JmsAddress local;
+
     private volatile long progressNs = System.nanoTime();
     private volatile Text obstacle = Text.EMPTY;
 
-    Lane(Transfer transfer, Source source, Session session) {
+    Lane(Transfer transfer, Source source, Session session, JmsAddress local) {
+        this.local = local;
         this.transfer = transfer;
         this.source = source;
         this.session = session;
         bridge = transfer.bridge;
     }
 
-    /** Moves the next messages, or returns after {@link #IDLE_MS} without any. */
-    abstract void moveBatch() throws JMSException, InterruptedException;
+    /** Moves the next messages, or returns false after at most {@link #IDLE_MS} without any. */
+    abstract boolean moveBatch() throws JMSException, InterruptedException;
 
     /** Notes that the lane is alive, and what it waits for, if anything. */
     final void report(Text currentObstacle) {

@@ -1,6 +1,7 @@
 package io.waystation.bridge.transfer;
 
 import io.waystation.bridge.config.Bridge;
+import io.waystation.bridge.vendor.Classic;
 import io.waystation.wire.jms.JmsAddress;
 import io.waystation.wire.jms.JmsField;
 import io.waystation.wire.jms.JmsFields;
@@ -8,7 +9,12 @@ import io.waystation.wire.jms.JmsFields;
 import org.jspecify.annotations.Nullable;
 
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+import javax.jms.MessageFormatException;
 
 /** The properties that a bridge adds to messages. */
 final class Marks {
@@ -37,6 +43,18 @@ final class Marks {
 
     /** Marks the notice of one of the {@link LeftMessages}. */
     static final String LEFT = "WaystationAsideInPlace";
+
+    /** The destination from which the remote broker has copied a message. */
+    private static final String COPY_OF = "WaystationCopyOf";
+
+    /**
+     * On a message that left a destination with a copy route: its arrival, that destination, and
+     * what the outbound bridges were moving, separated by commas.
+     */
+    private static final String ROUTED = "WaystationRouted";
+
+    /** The queue of a message that a bridge with a pattern has set aside. */
+    private static final String QUEUE = "WaystationAsideQueue";
 
     private static final String REASON = "WaystationAsideReason";
     private static final String RETRIES = "WaystationAsideRetries";
@@ -75,6 +93,74 @@ final class Marks {
         properties.put(CROSSED, crossing(bridge, false));
         properties.put(CROSSED_AT, nowMs);
         properties.remove(CROSSED_ID);
+    }
+
+    static void markCopy(JmsFields envelope, JmsAddress origin) {
+        properties(envelope).put(COPY_OF, Classic.text(origin));
+    }
+
+    static @Nullable JmsAddress copyOf(JmsFields envelope) {
+        return Classic.address(properties(envelope).get(COPY_OF));
+    }
+
+    /** Removes the marks of an earlier crossing, and returns that of {@link #route}, if any. */
+    static @Nullable Object removeCopyMarks(JmsFields envelope) {
+        properties(envelope).remove(COPY_OF);
+        return properties(envelope).remove(ROUTED);
+    }
+
+    /** Marks a message that Waystation has routed, and that leaves its source. */
+    static void route(
+            JmsFields envelope, JmsAddress source, long arrival, List<JmsAddress> leaving) {
+        properties(envelope)
+                .put(
+                        ROUTED,
+                        Stream.concat(Stream.of(source), leaving.stream())
+                                .map(Classic::text)
+                                .collect(Collectors.joining(",", arrival + ",", "")));
+    }
+
+    /**
+     * Lets Waystation drop the remote copy of a message that it has routed itself, unless an
+     * outbound bridge may have dropped Waystation's copy.
+     */
+    static void restoreRoute(JmsFields envelope, String mark) {
+        List<String> parts = List.of(mark.split(",", -1));
+        JmsAddress local = envelope.get(JmsField.DESTINATION);
+        if (parts.size() > 1
+                && parts.getFirst().matches("\\d{1,18}")
+                && parts.stream()
+                        .skip(2)
+                        .map(Classic::address)
+                        .noneMatch(each -> each == null || Bridge.covers(each, local))) {
+            envelope.with(JmsField.COPY_OF, Classic.address(parts.get(1)))
+                    .with(JmsField.ARRIVAL, Long.valueOf(parts.getFirst()));
+        }
+    }
+
+    static String selectId(String id) {
+        return "JMSMessageID = '" + id.replace("'", "''") + "'";
+    }
+
+    /** Notes where a message that is set aside belongs, if the bridge alone does not tell. */
+    static void keepQueue(JmsFields envelope, Bridge bridge, JmsAddress local) {
+        if (bridge.hasPattern()) {
+            properties(envelope).put(QUEUE, local.name());
+        }
+    }
+
+    /** Returns where a message that was set aside belongs. */
+    static JmsAddress queueOf(Map<String, @Nullable Object> properties, Bridge bridge)
+            throws MessageFormatException {
+        if (!bridge.hasPattern()) {
+            return bridge.localAddress();
+        }
+        if (properties.get(QUEUE) instanceof String name
+                && JmsAddress.isValidName(name)
+                && bridge.covers(JmsAddress.queue(name))) {
+            return JmsAddress.queue(name);
+        }
+        throw new MessageFormatException("The property " + QUEUE + " names no queue of the bridge");
     }
 
     /** Keeps the remote broker from taking a message that the bridge sends for a duplicate. */
@@ -139,7 +225,13 @@ final class Marks {
         properties.remove(REASON);
         properties.remove(RETRIES);
         properties.remove(ROUTE);
-        if (properties.remove(EXPIRATION) instanceof Long expiration) {
+        properties.remove(QUEUE);
+        restoreExpiration(envelope);
+    }
+
+    /** Prepares a message for being set aside once more. */
+    static void restoreExpiration(JmsFields envelope) {
+        if (properties(envelope).remove(EXPIRATION) instanceof Long expiration) {
             envelope.with(JmsField.EXPIRATION, expiration);
         }
     }

@@ -4,6 +4,7 @@ import io.waystation.bridge.home.StateRecord;
 import io.waystation.bridge.vendor.VendorErrors;
 import io.waystation.spi.text.Text;
 import io.waystation.wire.WireException;
+import io.waystation.wire.jms.JmsAddress;
 import io.waystation.wire.jms.JmsError;
 import io.waystation.wire.jms.JmsField;
 import io.waystation.wire.jms.JmsFields;
@@ -13,8 +14,11 @@ import io.waystation.wire.jms.JmsProtocol;
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -45,25 +49,61 @@ final class OutboundLane extends Lane {
     private final long consumer;
     private final MessageProducer producer;
     private final @Nullable Destination target;
+    private final @Nullable OutboundCopies copies;
+    private final int batchBytes;
+
+    /** The destination of the latest message. In a lane that serves all queues, it varies. */
+    private JmsAddress latest;
+
+    /** Creates a lane for one of a pattern's queues. */
+    OutboundLane(Transfer transfer, Session session, JmsAddress queue) throws JMSException {
+        this(
+                transfer,
+                Source.DESTINATION,
+                session,
+                queue,
+                new JmsFields().with(JmsField.DESTINATION, queue));
+    }
 
     /** Creates a lane for a consumer in Waystation, which has no credit yet. */
     OutboundLane(Transfer transfer, Source source, Session session, JmsFields definition)
             throws JMSException {
-        super(transfer, source, session);
-        target = movesReplies() ? null : transfer.remoteDestination(session);
+        this(transfer, source, session, transfer.bridge.localAddress(), definition);
+    }
+
+    private OutboundLane(
+            Transfer transfer,
+            Source source,
+            Session session,
+            JmsAddress local,
+            JmsFields definition)
+            throws JMSException {
+        super(transfer, source, session, local);
+        latest = local;
+        boolean isOfPattern = bridge.hasPattern() && source == Source.DESTINATION;
+        boolean hasOneTarget = isOfPattern || !(movesReplies() || bridge.hasPattern());
+        target = hasOneTarget ? transfer.remoteDestination(session, local) : null;
+        copies = source == Source.DESTINATION ? new OutboundCopies(this) : null;
+        batchBytes = isOfPattern ? SMALL_BATCH_BYTES : BATCH_BYTES;
         producer = session.createProducer(target);
-        losses = transfer.history.lossesOf(source);
+        losses = transfer.history.lossesOf(source, local);
         consumer = transfer.home.consume(definition, deliveries::add);
-        transfer.home.grant(consumer, 2 * BATCH_MESSAGES_MAX, 2L * BATCH_BYTES);
+        transfer.home.grant(consumer, 2 * BATCH_MESSAGES_MAX, 2L * batchBytes);
+    }
+
+    /** Ends a lane between two batches, and returns what it has prefetched. */
+    void close() throws JMSException {
+        transfer.home.closeConsumer(consumer);
+        session.close();
     }
 
     @Override
-    void moveBatch() throws JMSException, InterruptedException {
+    boolean moveBatch() throws JMSException, InterruptedException {
         List<JmsFields> batch = new ArrayList<>();
         long bytes = 0;
         JmsFields next = deliveries.poll(IDLE_MS, TimeUnit.MILLISECONDS);
         if (next == null) {
-            return;
+            return false;
         }
         int batchMax = losses.nextBatchMax();
         while (next != null) {
@@ -72,19 +112,39 @@ final class OutboundLane extends Lane {
             bytes += envelope.length;
             boolean isFull =
                     batch.size() == batchMax
-                            || bytes >= BATCH_BYTES
+                            || bytes >= batchBytes
                             || JmsFields.peek(envelope, JmsField.UPLOAD) != null;
             next = isFull ? null : deliveries.poll();
         }
+        int delivered = batch.size();
+        dropRemoteCopies(batch);
         if (batch.size() == 1 && losses.areCausedBy(batch.getFirst())) {
             setAside(
                     batch.getFirst(),
                     "The remote broker dropped the connection each time that it was sent this"
                             + " message. It may be too large");
-        } else {
+        } else if (!batch.isEmpty()) {
             move(batch);
         }
-        transfer.home.grant(consumer, batch.size(), bytes);
+        transfer.home.grant(consumer, delivered, bytes);
+        return true;
+    }
+
+    private void dropRemoteCopies(List<JmsFields> batch) throws InterruptedException {
+        if (copies == null) {
+            return;
+        }
+        copies.begin();
+        List<JmsFields> dropped = new ArrayList<>();
+        for (Iterator<JmsFields> all = batch.iterator(); all.hasNext(); ) {
+            JmsFields delivery = all.next();
+            if (copies.isMadeRemotely(delivery)) {
+                dropped.add(delivery);
+                all.remove();
+            }
+        }
+        acknowledge(dropped, false);
+        transfer.moved.add(local, dropped.size());
     }
 
     /**
@@ -149,7 +209,11 @@ final class OutboundLane extends Lane {
             return false;
         }
         try {
-            producer.send(session.createMessage());
+            if (target == null) {
+                producer.send(transfer.remoteDestination(session, latest), session.createMessage());
+            } else {
+                producer.send(session.createMessage());
+            }
             return true;
         } catch (JMSException alsoRefused) {
             return false;
@@ -163,9 +227,15 @@ final class OutboundLane extends Lane {
         List<JmsFields> expired = new ArrayList<>();
         List<StateRecord> requests = new ArrayList<>();
         List<String> sent = new ArrayList<>();
+        List<JmsAddress> sources = new ArrayList<>();
+        Map<String, String> remoteIds = new HashMap<>();
         long nowMs = System.currentTimeMillis();
         for (JmsFields delivery : batch) {
-            JmsFields envelope = read(delivery);
+            JmsFields envelope = transfer.home.read(delivery);
+            if (source == Source.ASIDE) {
+                latest = Marks.queueOf(Marks.properties(envelope), bridge);
+                Marks.restore(envelope);
+            }
             long expiration = envelope.get(JmsField.EXPIRATION, 0L);
             long lifetimeMs = expiration == 0 ? 0 : expiration - System.currentTimeMillis();
             if (expiration != 0 && lifetimeMs <= 0) {
@@ -179,7 +249,13 @@ final class OutboundLane extends Lane {
                 }
                 Marks.leave(envelope, bridge, nowMs);
             }
+            Object _ = Marks.removeCopyMarks(envelope);
+            if (copies != null) {
+                copies.mark(envelope, delivery);
+            }
             sent.add(send(envelope, lifetimeMs, requests));
+            sources.add(latest);
+            remoteIds.put(envelope.get(JmsField.MESSAGE_ID, ""), sent.getLast());
         }
         // A reply or an echo can arrive as soon as its message is committed.
         transfer.expectReplies(requests);
@@ -187,17 +263,14 @@ final class OutboundLane extends Lane {
             transfer.expectEchoes(nowMs, sent);
         }
         session.commit();
+        if (copies != null) {
+            copies.crossed(batch, remoteIds);
+        }
         acknowledge(done, false);
         acknowledge(expired, true);
-        transfer.moved.addAndGet(movesReplies() ? 0 : sent.size());
-    }
-
-    private JmsFields read(JmsFields delivery) {
-        JmsFields envelope = transfer.home.read(delivery);
-        if (source == Source.ASIDE) {
-            Marks.restore(envelope);
+        if (!movesReplies()) {
+            sources.forEach(each -> transfer.moved.add(each, 1));
         }
-        return envelope;
     }
 
     /** Sends a message in the transaction, and returns its id at the remote broker. */
@@ -216,7 +289,10 @@ final class OutboundLane extends Lane {
         int priority = envelope.get(JmsField.PRIORITY, JmsProtocol.DEFAULT_PRIORITY);
         if (target == null) {
             producer.send(
-                    transfer.returnAddresses.resolve(envelope.get(JmsField.DESTINATION), session),
+                    movesReplies()
+                            ? transfer.returnAddresses.resolve(
+                                    envelope.get(JmsField.DESTINATION), session)
+                            : transfer.remoteDestination(session, latest),
                     message,
                     mode,
                     priority,
@@ -256,8 +332,14 @@ final class OutboundLane extends Lane {
 
     private void setAside(JmsFields delivery, String reason) {
         try {
+            JmsFields envelope = transfer.home.read(delivery);
+            if (source == Source.ASIDE) {
+                Marks.restoreExpiration(envelope);
+            } else if (source == Source.DESTINATION) {
+                Marks.keepQueue(envelope, bridge, local);
+            }
             transfer.home.send(
-                    Marks.setAside(read(delivery), bridge, reason, !movesReplies()), List.of());
+                    Marks.setAside(envelope, bridge, reason, !movesReplies()), List.of(), Set.of());
         } catch (WireException e) {
             if (e.responseCode() != JmsError.LIMIT_EXCEEDED.code()) {
                 throw e;

@@ -30,7 +30,10 @@ final class Receipts {
     static final String TYPE = "receipt";
 
     /** If only the response to a commit was lost, nothing shows that its receipt is obsolete. */
-    private static final int INHERITED_MAX = 64;
+    static final int INHERITED_MAX = 64;
+
+    /** Each queue of a pattern can leave a receipt. */
+    static final int PATTERN_INHERITED_MAX = 10_000;
 
     /** Begins the value that follows an id. */
     private static final String FINGERPRINT = "#";
@@ -76,13 +79,13 @@ final class Receipts {
     private final Map<String, Map<Key, Integer>> unsettled = new HashMap<>();
 
     /** Takes over the receipts of earlier transfers, which are given oldest first. */
-    Receipts(List<StateRecord> inherited, Consumer<String> deleteRecord) {
+    Receipts(List<StateRecord> inherited, int inheritedMax, Consumer<String> deleteRecord) {
         this.deleteRecord = deleteRecord;
         for (StateRecord receipt : inherited.reversed()) {
             Map<Key, Integer> entries = entriesOf(receipt);
             // Not the sum: a later receipt repeats the entries of the same transaction.
             entries.forEach((key, count) -> inDoubt.merge(key, count, Math::max));
-            if (unsettled.size() < INHERITED_MAX) {
+            if (unsettled.size() < inheritedMax) {
                 unsettled.put(receipt.id(), entries);
             } else {
                 deleteRecord.accept(receipt.id());

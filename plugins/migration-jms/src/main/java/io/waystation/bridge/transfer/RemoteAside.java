@@ -73,8 +73,9 @@ final class RemoteAside {
                         .with(JmsField.PROPERTIES, properties)
                         .with(JmsField.EXPIRATION, message.getJMSExpiration());
         if (lane.source == Lane.Source.ASIDE) {
-            Marks.restore(original);
+            Marks.restoreExpiration(original);
         } else {
+            Marks.keepQueue(original, bridge, lane.local);
             properties.put(Marks.MESSAGE_ID, id);
             properties.put(Marks.TIMESTAMP, message.getJMSTimestamp());
         }
@@ -111,11 +112,16 @@ final class RemoteAside {
         return Marks.setAside(notice, bridge, reason, true);
     }
 
-    private static JmsFields notice(@Nullable String id, String text) {
-        return new JmsFields()
-                .with(JmsField.MESSAGE_ID, id)
-                .with(JmsField.TIMESTAMP, System.currentTimeMillis())
-                .with(JmsField.BODY_TYPE, JmsBodyType.TEXT)
-                .with(JmsField.BODY, text.getBytes(UTF_8));
+    private JmsFields notice(@Nullable String id, String text) {
+        JmsFields notice =
+                new JmsFields()
+                        .with(JmsField.MESSAGE_ID, id)
+                        .with(JmsField.TIMESTAMP, System.currentTimeMillis())
+                        .with(JmsField.BODY_TYPE, JmsBodyType.TEXT)
+                        .with(JmsField.BODY, text.getBytes(UTF_8));
+        if (lane.source == Lane.Source.DESTINATION) {
+            Marks.keepQueue(notice, bridge, lane.local);
+        }
+        return notice;
     }
 }

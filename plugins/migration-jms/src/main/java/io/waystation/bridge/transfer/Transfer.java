@@ -1,12 +1,16 @@
 package io.waystation.bridge.transfer;
 
 import io.waystation.bridge.config.Bridge;
+import io.waystation.bridge.home.HomeDestinations;
 import io.waystation.bridge.home.HomeLink;
 import io.waystation.bridge.home.StateQueue;
 import io.waystation.bridge.home.StateRecord;
+import io.waystation.bridge.vendor.Advisories;
+import io.waystation.bridge.vendor.Classic;
 import io.waystation.bridge.vendor.MessageConversion;
 import io.waystation.bridge.vendor.VendorErrors;
 import io.waystation.spi.text.Text;
+import io.waystation.wire.jms.JmsAddress;
 import io.waystation.wire.jms.JmsError;
 import io.waystation.wire.jms.JmsField;
 import io.waystation.wire.jms.JmsFields;
@@ -16,14 +20,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Enumeration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.ToLongFunction;
 
@@ -59,15 +65,34 @@ public final class Transfer implements AutoCloseable {
     final OwedReplies owed;
     final MessageConversion conversion;
     final History history;
-    final AtomicLong moved;
+    final Moved moved;
+    final Peers peers;
+    final HomeDestinations destinations;
+    final Connection remote;
+    final boolean isClassic;
+    final Advisories advisories;
+    final Routing routing;
+    final Origins origins = new Origins(this);
+    final MovedJobs movedJobs;
 
     private final HomeSide side;
-    private final Connection remote;
-    private final Map<Lane, Thread> lanes = new ConcurrentHashMap<>();
+    private final @Nullable QueueSweep sweep;
+    private final @Nullable JobMover jobs;
+    private final Set<Lane> lanes = ConcurrentHashMap.newKeySet();
+    private final Set<Thread> threads = ConcurrentHashMap.newKeySet();
+
+    /** The remote queues that get copies of the bridged messages, by their source. */
+    private final Map<JmsAddress, List<String>> copyQueues = new ConcurrentHashMap<>();
+
     private final Map<Integer, Queue> slots = new ConcurrentHashMap<>();
     private final CountDownLatch ended = new CountDownLatch(1);
     private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
     private long movedAtMeasurement;
+
+    /** The work of one thread. */
+    interface Task {
+        void run() throws JMSException, InterruptedException;
+    }
 
     /** Prepares a transfer. The caller closes both connections after it. */
     public Transfer(
@@ -81,10 +106,20 @@ public final class Transfer implements AutoCloseable {
         home = side.link;
         state = side.state;
         returnAddresses = side.returnAddresses;
-        receipts = new Receipts(state.inherited(Receipts.TYPE), state::delete);
+        int receiptsMax =
+                bridge.hasPattern() ? Receipts.PATTERN_INHERITED_MAX : Receipts.INHERITED_MAX;
+        receipts = new Receipts(state.inherited(Receipts.TYPE), receiptsMax, state::delete);
         owed = side.owed;
         left = new LeftMessages(state, bridge);
         requests = new OpenRequests(state::delete);
+        peers = history.peers;
+        destinations = side.destinations;
+        isClassic = Classic.owns(remote);
+        advisories = new Advisories(remote, bridge.broker());
+        routing = new Routing(destinations, advisories, peers);
+        movedJobs = new MovedJobs(destinations, bridge);
+        sweep = bridge.hasPattern() ? new QueueSweep(this) : null;
+        jobs = isClassic && bridge.movesInbound() ? new JobMover(this) : null;
     }
 
     /** Starts the lanes. */
@@ -105,7 +140,9 @@ public final class Transfer implements AutoCloseable {
                         Lane.Source.REPLIES,
                         session(),
                         new JmsFields().with(JmsField.DESTINATION, returnAddresses.queue())));
-        if (!bridge.paused()) {
+        if (sweep != null) {
+            start(platformThread("queues"), sweep::run);
+        } else if (!bridge.paused()) {
             run(
                     bridge.movesInbound()
                             ? inbound()
@@ -114,15 +151,18 @@ public final class Transfer implements AutoCloseable {
                                     Lane.Source.DESTINATION,
                                     session(),
                                     side.sourceConsumer()));
-            if (bridge.retries() > 0) {
-                retry();
-            }
+        }
+        if (!bridge.paused() && bridge.retries() > 0) {
+            retry();
+        }
+        if (jobs != null) {
+            start(platformThread("jobs"), jobs::run);
         }
     }
 
     private Lane inbound() throws JMSException {
         Session session = session();
-        Destination source = remoteDestination(session);
+        Destination source = remoteDestination(session, bridge.localAddress());
         MessageConsumer consumer =
                 bridge.movesTopic()
                         ? session.createDurableSubscriber((Topic) source, bridge.clientId())
@@ -202,10 +242,21 @@ public final class Transfer implements AutoCloseable {
         }
     }
 
-    Destination remoteDestination(Session session) throws JMSException {
-        return bridge.movesTopic()
-                ? session.createTopic(bridge.remoteDestination())
-                : session.createQueue(bridge.remoteDestination());
+    Destination remoteDestination(Session session, JmsAddress local) throws JMSException {
+        String name = bridge.remoteNameOf(local);
+        if (bridge.hasPattern() && !bridge.movesInbound() && name.matches(".*[,?].*|.*://.*")) {
+            throw new InvalidDestinationException("its client would misread the name " + name);
+        }
+        return bridge.movesTopic() ? session.createTopic(name) : session.createQueue(name);
+    }
+
+    /** Returns the destinations into which the remote broker has copied an inbound message. */
+    Set<JmsAddress> remoteCopies(JmsAddress source) {
+        Set<JmsAddress> targets = routing.remoteCopies(source);
+        copyQueues.put(
+                source,
+                targets.stream().filter(JmsAddress::isQueue).map(JmsAddress::name).toList());
+        return targets;
     }
 
     /** Throws or blocks if the remote connection is broken. */
@@ -213,11 +264,41 @@ public final class Transfer implements AutoCloseable {
         session().close();
     }
 
+    /** Returns the number of scheduled messages at the remote broker, or -1 if it is unknown. */
+    public long remoteJobs() {
+        return jobs == null ? -1 : jobs.remaining();
+    }
+
+    long remoteJobs(JmsAddress local) {
+        return jobs == null ? -1 : jobs.remaining(local);
+    }
+
+    /** Returns the queues of a pattern, or nothing if they are unknown. */
+    public Optional<List<BridgedQueue>> queues() {
+        return sweep == null ? Optional.empty() : sweep.progress();
+    }
+
     /**
-     * Returns a lower bound of the messages that wait for an inbound bridge, or -1 if it is
-     * unknown. One thread calls it.
+     * Returns a lower bound of the messages that wait for an inbound bridge, with the scheduled
+     * ones, or -1 if it is unknown. One thread calls it.
      */
     public long remoteBacklog() {
+        List<Long> parts = new ArrayList<>(List.of(jobs == null ? 0 : jobs.remaining()));
+        if (sweep == null) {
+            parts.add(dueInDestination());
+        } else {
+            queues().ifPresentOrElse(
+                            all ->
+                                    all.forEach(each ->
+                                            parts.add(
+                                                    each.depth() - Math.max(0, each.scheduled()))),
+                            () -> parts.add(-1L));
+        }
+        long known = parts.stream().mapToLong(each -> Math.max(0, each)).sum();
+        return known == 0 && parts.contains(-1L) ? -1 : known;
+    }
+
+    private long dueInDestination() {
         // Browsing would download as much again from a source that is already at its limit.
         long fullBatches = sumOfInbound(InboundLane::fullBatch);
         if (fullBatches > 0) {
@@ -226,12 +307,14 @@ public final class Transfer implements AutoCloseable {
         long held = sumOfInbound(InboundLane::held);
         if (bridge.movesTopic()) {
             // A subscription cannot be browsed, but it is empty if its consumer gets nothing.
-            boolean isIdle = !bridge.paused() && movedAtMeasurement == moved.get();
-            movedAtMeasurement = moved.get();
+            boolean isIdle = !bridge.paused() && movedAtMeasurement == moved.total();
+            movedAtMeasurement = moved.total();
             return held > 0 || isIdle ? held : -1;
         }
         try (Session session = remote.createSession(false, Session.AUTO_ACKNOWLEDGE);
-                QueueBrowser browser = session.createBrowser((Queue) remoteDestination(session))) {
+                QueueBrowser browser =
+                        session.createBrowser(
+                                (Queue) remoteDestination(session, bridge.localAddress()))) {
             Enumeration<?> messages = browser.getEnumeration();
             long startNs = System.nanoTime();
             int count = 0;
@@ -248,7 +331,7 @@ public final class Transfer implements AutoCloseable {
     }
 
     private long sumOfInbound(ToLongFunction<InboundLane> figure) {
-        return lanes.keySet().stream()
+        return lanes.stream()
                 .mapToLong(each ->
                         each instanceof InboundLane lane && !lane.movesReplies()
                                 ? figure.applyAsLong(lane)
@@ -258,11 +341,29 @@ public final class Transfer implements AutoCloseable {
 
     /** Returns why a lane does not move; empty if all do. */
     public Text obstacle() {
-        return lanes.keySet().stream()
+        return lanes.stream()
                 .map(Lane::obstacle)
                 .filter(each -> !each.isEmpty())
                 .findFirst()
-                .orElse(Text.EMPTY);
+                .orElseGet(() -> sweep == null ? Text.EMPTY : sweep.obstacle());
+    }
+
+    /** Returns what stays at the remote broker although the bridge runs; empty if nothing does. */
+    public Text notice() throws JMSException {
+        advisories.catchUp();
+        Set<String> queues = new HashSet<>();
+        copyQueues.values().forEach(queues::addAll);
+        queues.removeIf(
+                name -> peers.all().stream().anyMatch(each -> each.covers(JmsAddress.queue(name))));
+        if (queues.isEmpty()) {
+            return jobs == null ? Text.EMPTY : jobs.notice();
+        }
+        return Text.of(
+                "BRIDGE_COPIES_STAY",
+                "{0} copies the bridged messages to {1}, which no bridge moves. Create one before"
+                        + " their consumers move",
+                bridge.broker(),
+                JobCensus.some(queues));
     }
 
     /** Waits for the transfer to end, and returns the cause if it has failed. */
@@ -292,24 +393,41 @@ public final class Transfer implements AutoCloseable {
     }
 
     private void run(Lane lane) {
-        Runnable loop =
+        lanes.add(lane);
+        start(
+                platformThread(Integer.toString(lanes.size())),
                 () -> {
+                    while (!hasEnded()) {
+                        boolean _ = lane.moveBatch();
+                        lane.report(Text.EMPTY);
+                    }
+                });
+    }
+
+    private Thread.Builder platformThread(String purpose) {
+        return Thread.ofPlatform().daemon().name("bridge-" + bridge.name() + "-" + purpose);
+    }
+
+    /** Runs one of many tasks that mostly wait. */
+    Thread runBriefly(Task task) {
+        return start(Thread.ofVirtual().name("bridge-" + bridge.name()), task);
+    }
+
+    private Thread start(Thread.Builder builder, Task task) {
+        Thread thread =
+                builder.unstarted(() -> {
                     try {
-                        while (!hasEnded()) {
-                            lane.moveBatch();
-                            lane.report(Text.EMPTY);
-                        }
+                        task.run();
                     } catch (Exception | Error e) {
                         // Nothing that a vendor's code throws may end the node.
                         fail(e);
+                    } finally {
+                        threads.remove(Thread.currentThread());
                     }
-                };
-        lanes.put(
-                lane,
-                Thread.ofPlatform()
-                        .daemon()
-                        .name("bridge-" + bridge.name() + "-" + lanes.size())
-                        .start(loop));
+                });
+        threads.add(thread);
+        thread.start();
+        return thread;
     }
 
     private void fail(Throwable cause) {
@@ -325,12 +443,14 @@ public final class Transfer implements AutoCloseable {
         ended.countDown();
         long deadlineNs = System.nanoTime() + STOP_TIMEOUT.toNanos();
         try {
-            for (Thread thread : lanes.values()) {
-                thread.join(Duration.ofNanos(deadlineNs - System.nanoTime()));
+            for (Thread thread : threads) {
+                if (thread.isAlive()) {
+                    thread.join(Duration.ofNanos(deadlineNs - System.nanoTime()));
+                }
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
-        lanes.values().forEach(Thread::interrupt);
+        threads.forEach(Thread::interrupt);
     }
 }

@@ -33,7 +33,7 @@ record BridgeDialogs(ConsoleView view) {
                 fields.choice("direction", List.of(Bridge.Direction.values()));
         direction.setHelperText(fields.label("directionHelp"));
         Select<DestinationKind> kind = fields.choice("kind", List.of(DestinationKind.values()));
-        TextField destination = fields.text("destination", "");
+        TextField destination = fields.explained("destination", "");
         TextField remote = fields.explained("remoteDestination", "");
         new Form(view, view.getTranslation("button.bridge-create"))
                 .wide()

@@ -12,6 +12,8 @@ import io.waystation.bridge.RemoteBrokers;
 import io.waystation.bridge.config.Bridge;
 import io.waystation.bridge.config.RemoteBroker;
 import io.waystation.bridge.run.BridgeStatus;
+import io.waystation.bridge.transfer.BridgedQueue;
+import io.waystation.management.ManagementException;
 import io.waystation.management.messaging.jms.DestinationKind;
 import io.waystation.management.service.Operator;
 import io.waystation.webapp.ui.DataGrid;
@@ -25,10 +27,12 @@ import io.waystation.webapp.ui.RowActions;
 import io.waystation.webapp.ui.Rows;
 import io.waystation.webapp.ui.Status;
 
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Shows the bridges and the remote brokers. */
 @Route(value = "bridges", layout = MainLayout.class)
@@ -37,10 +41,18 @@ public final class BridgesView extends LiveView<BridgesView.Content> {
 
     private final Rows<BridgeStatus> bridges = new Rows<>(row -> row.bridge().name());
     private final Rows<RemoteBroker> brokers = new Rows<>(RemoteBroker::name);
+    private final Rows<QueueRow> queues =
+            new Rows<>(row -> row.bridge + " " + row.progress.queue());
     private final Div problems = new Div();
+    private final DataGrid<QueueRow> queueGrid = queueGrid();
+    private final Panel queuePanel = new Panel(getTranslation("bridges.queues"), queueGrid);
+
+    /** A queue of a bridge with a pattern. */
+    public record QueueRow(String bridge, BridgedQueue progress) {}
 
     /** What the page shows. */
-    public record Content(List<BridgeStatus> bridges, List<RemoteBroker> brokers) {}
+    public record Content(
+            List<BridgeStatus> bridges, List<QueueRow> queues, List<RemoteBroker> brokers) {}
 
     public BridgesView() {
         super("bridges.title");
@@ -51,6 +63,7 @@ public final class BridgesView extends LiveView<BridgesView.Content> {
         problems.setId("bridge-problems");
         add(
                 new Panel(getTranslation("bridges.title"), bridgeGrid(bridgeDialogs), problems),
+                queuePanel,
                 new Panel(getTranslation("bridges.brokers"), brokerGrid(brokerDialogs)),
                 new Paragraph(getTranslation("bridges.siteNote")));
     }
@@ -61,6 +74,7 @@ public final class BridgesView extends LiveView<BridgesView.Content> {
         grid.text("bridges.route", row -> route(row.bridge())).setAutoWidth(false).setFlexGrow(6);
         grid.badge("bridges.state", this::badge);
         grid.quantity("bridges.depth", BridgeStatus::depth, BridgesView::count);
+        grid.quantity("bridges.scheduled", BridgeStatus::scheduled, BridgesView::count);
         grid.quantity("bridges.rate", BridgeStatus::rate, Formats::rate);
         grid.quantity("bridges.moved", BridgeStatus::moved, BridgesView::count);
         grid.quantity("bridges.setAside", BridgeStatus::setAside, BridgesView::count);
@@ -96,6 +110,22 @@ public final class BridgesView extends LiveView<BridgesView.Content> {
         return grid;
     }
 
+    private DataGrid<QueueRow> queueGrid() {
+        DataGrid<QueueRow> grid = grid("bridge-queues", queues, "bridges.noQueues");
+        grid.rowLink(
+                "bridges.kind.QUEUE",
+                row -> row.progress.queue(),
+                row -> Links.jmsDestination(DestinationKind.QUEUE, row.progress.queue()));
+        grid.text("bridges.bridge", QueueRow::bridge);
+        grid.quantity("bridges.depth", row -> row.progress.depth(), BridgesView::count);
+        grid.quantity("bridges.scheduled", row -> row.progress.scheduled(), BridgesView::count);
+        grid.quantity("bridges.moved", row -> row.progress.moved(), BridgesView::count);
+        grid.text("bridges.problem", row -> ErrorMessages.translate(row.progress.problem()))
+                .setAutoWidth(false)
+                .setFlexGrow(4);
+        return grid;
+    }
+
     private DataGrid<RemoteBroker> brokerGrid(BrokerDialogs dialogs) {
         DataGrid<RemoteBroker> grid = grid("remote-brokers", brokers, "bridges.noBrokers");
         grid.text("bridges.name", RemoteBroker::name);
@@ -123,15 +153,37 @@ public final class BridgesView extends LiveView<BridgesView.Content> {
 
     @Override
     public Content fetch(Operator operator) {
-        return new Content(
-                operator.feature(Bridges.class).list(),
-                operator.feature(RemoteBrokers.class).list());
+        Bridges feature = operator.feature(Bridges.class);
+        List<BridgeStatus> all = feature.list();
+        List<QueueRow> rows =
+                all.stream()
+                        .filter(each -> each.bridge().hasPattern() && each.queues() >= 0)
+                        .flatMap(each -> queuesOf(feature, each.bridge().name()))
+                        .sorted(
+                                Comparator.comparing(
+                                                (QueueRow row) -> row.progress.problem().isEmpty())
+                                        .thenComparing(row -> row.progress.depth() == 0))
+                        .toList();
+        return new Content(all, rows, operator.feature(RemoteBrokers.class).list());
+    }
+
+    private static Stream<QueueRow> queuesOf(Bridges feature, String bridge) {
+        try {
+            return feature.queues(bridge).stream().map(each -> new QueueRow(bridge, each));
+        } catch (ManagementException justDisconnected) {
+            // The bridge's next status gives the cause.
+            return Stream.empty();
+        }
     }
 
     @Override
     public void show(Content content) {
         bridges.show(content.bridges);
         brokers.show(content.brokers);
+        queueGrid.show(queues, content.queues);
+        queuePanel.setVisible(
+                content.bridges.stream()
+                        .anyMatch(row -> row.bridge().hasPattern() && row.queues() >= 0));
         problems.removeAll();
         content.bridges.stream()
                 .filter(row -> !row.problem().isEmpty())

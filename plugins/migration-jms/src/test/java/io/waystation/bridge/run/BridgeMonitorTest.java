@@ -40,10 +40,14 @@ final class BridgeMonitorTest {
     void onlyTheNodeThatRunsABridgeReportsItsFailure() {
         assertEquals(
                 List.of("BRIDGE_DOWN"),
-                alarmsOf(new BridgeStatus(BRIDGE, State.FAILED, "n1", -1, 0, 0, 0, Text.EMPTY)));
+                alarmsOf(
+                        new BridgeStatus(
+                                BRIDGE, State.FAILED, "n1", -1, -1, 1, 0, 0, 0, Text.EMPTY)));
         assertEquals(
                 List.of(),
-                alarmsOf(new BridgeStatus(BRIDGE, State.FAILED, "n2", -1, 0, 0, 0, Text.EMPTY)));
+                alarmsOf(
+                        new BridgeStatus(
+                                BRIDGE, State.FAILED, "n2", -1, -1, 1, 0, 0, 0, Text.EMPTY)));
         assertEquals(
                 List.of(), alarmsOf(BridgeStatus.unmeasured(BRIDGE, State.STANDBY, Text.EMPTY)));
     }

@@ -60,7 +60,7 @@ final class ReceiptsTest {
     }
 
     private Receipts inherit(StateRecord... receipts) {
-        return new Receipts(List.of(receipts), deleted::add);
+        return new Receipts(List.of(receipts), Receipts.INHERITED_MAX, deleted::add);
     }
 
     private static List<Boolean> claim(Receipts receipts, Receipts.Key... keys) {

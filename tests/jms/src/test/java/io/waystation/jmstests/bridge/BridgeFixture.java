@@ -28,6 +28,21 @@ abstract class BridgeFixture {
     ConnectionFactory factory;
 
     final void start(NodeKind kind, int nodes, String strategy, Path directory) throws Exception {
+        startCluster(
+                kind,
+                nodes,
+                strategy,
+                directory,
+                Map.of("activemq-*", "PUB|SUB", "artemis-*", "PUB|SUB"));
+        for (Vendor vendor : Vendor.values()) {
+            brokers.put(vendor, new VendorProcess(vendor));
+            admin.register(brokers.get(vendor));
+        }
+    }
+
+    final void startCluster(
+            NodeKind kind, int nodes, String strategy, Path directory, Map<String, String> rights)
+            throws Exception {
         cluster =
                 new TestCluster(
                                 kind,
@@ -40,14 +55,7 @@ abstract class BridgeFixture {
         cluster.setUpAdministrator();
         admin = new BridgeAdmin(cluster.administrator("n1"));
         JsonNode keys =
-                admin.api()
-                        .post(
-                                "/client-users",
-                                Map.of(
-                                        "accessKey",
-                                        "shop",
-                                        "topics",
-                                        Map.of("activemq-*", "PUB|SUB", "artemis-*", "PUB|SUB")));
+                admin.api().post("/client-users", Map.of("accessKey", "shop", "topics", rights));
         cluster.commandAsAdministrator("client-user", "access-control", "on");
         Path authority =
                 Files.writeString(directory.resolve("ca.pem"), cluster.command("n1", "tls", "ca"));
@@ -57,10 +65,6 @@ abstract class BridgeFixture {
                         "shop",
                         keys.findValue("secretKey").asText());
         admin.install();
-        for (Vendor vendor : Vendor.values()) {
-            brokers.put(vendor, new VendorProcess(vendor));
-            admin.register(brokers.get(vendor));
-        }
     }
 
     /** Connects to Waystation as a user who has permissions only on the bridged destinations. */

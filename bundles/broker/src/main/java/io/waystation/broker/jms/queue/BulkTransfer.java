@@ -111,12 +111,18 @@ public final class BulkTransfer {
      */
     public void retry(boolean keepsDuplicates) {
         run((subscription, message) -> {
-            Subscription origin = store.catalog().liveSubscription(message.origin());
             DeadLetter cause = message.deadLetter();
+            boolean isBridged = cause != null && message.origin() == DeadLetter.OTHER_BROKER;
+            Subscription origin =
+                    cause != null && isBridged
+                            ? cause.findIn(store.catalog())
+                            : store.catalog().liveSubscription(message.origin());
             boolean isDuplicate = cause != null && cause.reason() == DeadLetter.Reason.DUPLICATE;
             if (origin == null) {
                 stayed.merge(
-                        message.origin() == 0 ? "withoutOrigin" : "originDeleted", 1L, Long::sum);
+                        message.origin() == 0 || isBridged ? "withoutOrigin" : "originDeleted",
+                        1L,
+                        Long::sum);
             } else if (isDuplicate && (keepsDuplicates || selector.matchesAll())) {
                 stayed.merge("duplicates", 1L, Long::sum);
             } else {

@@ -3,6 +3,7 @@ package io.waystation.broker.jms.queue;
 import io.waystation.broker.jms.store.Row;
 import io.waystation.broker.jms.store.RowWriter;
 import io.waystation.wire.jms.DeadLetterProperties;
+import io.waystation.wire.jms.JmsAddress;
 import io.waystation.wire.jms.JmsField;
 import io.waystation.wire.jms.JmsFields;
 import io.waystation.wire.jms.JmsProtocol;
@@ -12,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * Records why a message is in a dead-letter queue or an expiry queue. It is stored in the message's
@@ -30,6 +32,12 @@ public record DeadLetter(
         long failedAtMs,
         int deliveries,
         String detail) {
+
+    /**
+     * The {@linkplain QueuedMessage#origin origin} of a message that has failed at another broker.
+     * A retry finds its queue or subscription by name, because that may be created later.
+     */
+    public static final long OTHER_BROKER = Long.MAX_VALUE;
 
     /** Why a message left its destination. The names are stored and shown to applications. */
     public enum Reason {
@@ -54,6 +62,50 @@ public record DeadLetter(
                 nowMs,
                 message.failures(),
                 detail);
+    }
+
+    /** Returns the record that a bridge has put into an envelope, and removes its properties. */
+    public static DeadLetter takeFrom(JmsFields envelope) {
+        Map<String, @Nullable Object> properties = envelope.get(JmsField.PROPERTIES);
+        Object given = properties.remove(DeadLetterProperties.REASON);
+        Reason reason =
+                Stream.of(Reason.values())
+                        .filter(each -> each.name().equals(given))
+                        .findFirst()
+                        .orElse(Reason.REJECTED);
+        envelope.with(JmsField.EXPIRATION, null);
+        return new DeadLetter(
+                JmsAddress.queue(take(properties, DeadLetterProperties.ORIGIN)).name(),
+                take(properties, DeadLetterProperties.ORIGIN_KIND).equals("queue"),
+                take(properties, DeadLetterProperties.SUBSCRIPTION),
+                reason,
+                properties.remove(DeadLetterProperties.FAILED_AT) instanceof Long ms ? ms : 0,
+                0,
+                "");
+    }
+
+    private static String take(Map<String, @Nullable Object> properties, String name) {
+        return properties.remove(name) instanceof String text ? text : "";
+    }
+
+    /** Returns the origin by its name, which for a subscription is {@code clientId:name}. */
+    @Nullable Subscription findIn(Catalog catalog) {
+        Destination destination =
+                catalog.find(isFromQueue ? JmsAddress.queue(origin) : JmsAddress.topic(origin));
+        if (destination == null || isFromQueue) {
+            return destination == null ? null : destination.queue();
+        }
+        for (Subscription each : catalog.sources().recipients(destination)) {
+            SubscriptionSpec.Key key = each.spec().key();
+            if (key.isDurable()
+                    && !key.name().isEmpty()
+                    && !each.spec().isBridge()
+                    && !each.isDeleted()
+                    && subscription.equals(key.clientId() + ":" + key.name())) {
+                return each;
+            }
+        }
+        return null;
     }
 
     static DeadLetter read(Row row) {

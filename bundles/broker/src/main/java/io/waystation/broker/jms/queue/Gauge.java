@@ -1,6 +1,7 @@
 package io.waystation.broker.jms.queue;
 
 import io.waystation.broker.jms.policy.Policies;
+import io.waystation.wire.jms.DeadLetterProperties;
 import io.waystation.wire.jms.JmsAddress;
 import io.waystation.wire.jms.JmsFigures;
 import io.waystation.wire.jms.JmsSetting;
@@ -23,13 +24,18 @@ final class Gauge {
     private long policiesVersion = -1;
     private boolean isDeadLetterQueue;
 
-    /** Returns whether a policy sends dead letters or expired messages to this destination. */
+    /**
+     * Returns whether a policy sends dead letters or expired messages to this destination, or a
+     * bridge may.
+     */
     boolean isDeadLetterQueue(JmsAddress address, Policies policies) {
         if (policiesVersion != policies.version()) {
             policiesVersion = policies.version();
             isDeadLetterQueue =
                     address.kind() == JmsAddress.Kind.QUEUE
-                            && (policies.isTarget(JmsSetting.DEAD_LETTER_QUEUE, address.name())
+                            && (DeadLetterProperties.isActiveMqQueue(address.name())
+                                    || policies.isTarget(
+                                            JmsSetting.DEAD_LETTER_QUEUE, address.name())
                                     || policies.isTarget(JmsSetting.EXPIRY_QUEUE, address.name()));
         }
         return isDeadLetterQueue;

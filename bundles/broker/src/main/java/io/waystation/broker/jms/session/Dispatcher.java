@@ -12,6 +12,7 @@ import io.waystation.broker.jms.session.WaitingConsumers.Tier;
 import io.waystation.wire.jms.JmsAddress;
 import io.waystation.wire.jms.JmsField;
 import io.waystation.wire.jms.JmsFields;
+import io.waystation.wire.jms.JmsProtocol;
 
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -327,6 +328,9 @@ public final class Dispatcher {
                         .with(JmsField.DELIVERY_COUNT, message.deliveryCount())
                         .with(JmsField.EXPIRATION, message.expiresAtMs())
                         .with(JmsField.MESSAGE, envelope);
+        if (consumer.connection.id.startsWith(JmsProtocol.BRIDGE_PREFIX)) {
+            item.with(JmsField.ARRIVAL, message.arrival());
+        }
         if (consumer.connection.holder != 0) {
             JmsAddress source = consumer.subscription().destination().address();
             // A wildcard subscription does not know through which topic a routed message came.

@@ -2,6 +2,7 @@ package io.waystation.broker.jms.session;
 
 import io.waystation.broker.group.alarm.ExpiredArrivals;
 import io.waystation.broker.group.alarm.IgnoredProperties;
+import io.waystation.broker.jms.queue.DeadLetter;
 import io.waystation.broker.jms.queue.DeletedDestinations;
 import io.waystation.broker.jms.queue.Destination;
 import io.waystation.broker.jms.queue.DestinationStorage;
@@ -11,6 +12,7 @@ import io.waystation.broker.jms.queue.QueuedMessage;
 import io.waystation.broker.jms.queue.Subscription;
 import io.waystation.broker.jms.queue.SubscriptionSpec;
 import io.waystation.broker.jms.request.Caller;
+import io.waystation.broker.jms.session.Recipients.Handover;
 import io.waystation.internal.access.Permission;
 import io.waystation.spi.alarm.ReplicaAlarms;
 import io.waystation.wire.WireException;
@@ -59,7 +61,8 @@ final class Publisher {
             int bytes,
             Destination destination,
             List<Subscription> targets,
-            List<Subscription> expected) {
+            List<Subscription> expected,
+            @Nullable DeadLetter deadLetter) {
         /** Returns whether the message is for a destination whose subscriptions do not count it. */
         boolean passesThrough() {
             if (destination.address().isTemporary()) {
@@ -164,8 +167,14 @@ final class Publisher {
         List<Plan> plans = new ArrayList<>(messages.size());
         Map<Long, Integer> usesOfUploads = new HashMap<>();
         long weight = 0;
+        Handover common = Handover.of(request, caller);
         for (int i = 0; i < messages.size(); i++) {
             JmsFields envelope = JmsFields.decode(messages.get(i));
+            Handover handover = common;
+            if (Handover.isIn(envelope)) {
+                handover = common.takeFrom(envelope, caller, store.catalog().gate());
+                messages.set(i, envelope.encode());
+            }
             if (caller.rights() != null) {
                 messages.set(i, withUser(envelope, caller.user()).encode());
             }
@@ -177,7 +186,8 @@ final class Publisher {
             validate(envelope, encoded);
             int bytes = encoded.length + uploadedBytes(sender, envelope, usesOfUploads);
             caller.require(Permission.PUB, envelope.get(JmsField.DESTINATION));
-            Plan plan = plan(envelope, bytes, sender.origin.number, sender.origin.clientId);
+            Plan plan =
+                    plan(envelope, bytes, sender.origin.number, sender.origin.clientId, handover);
             if (plans.isEmpty() || plans.getLast().destination != plan.destination) {
                 plan.destination.producers().record(sender.asProducer(), store.clock().wallMs());
             }
@@ -230,7 +240,8 @@ final class Publisher {
                         envelope,
                         encoded.length + chunkedBytes,
                         Destination.NO_OWNER,
-                        SubscriptionSpec.BRIDGE_CLIENT_ID);
+                        SubscriptionSpec.BRIDGE_CLIENT_ID,
+                        Handover.NONE);
         if (plan.targets.size() > COPIES_MAX
                 || !plan.targets.stream()
                         .allMatch(target ->
@@ -266,7 +277,7 @@ final class Publisher {
         byte[] encoded = envelope.with(JmsField.PURGED_UNTIL, null).encode();
         Plan live = planWithoutSender(encoded);
         List<Subscription> keepers = deleted.keepersOfRepublished(live.targets, untilMs);
-        Plan kept = new Plan(live.envelope, live.bytes, live.destination, keepers, List.of());
+        Plan kept = new Plan(live.envelope, live.bytes, live.destination, keepers, List.of(), null);
         fanOut.commit(List.of(write(kept, encoded, chunks)));
     }
 
@@ -274,7 +285,7 @@ final class Publisher {
         store.payloads().requireRoom(encoded.length);
         JmsFields envelope = validate(JmsFields.decode(encoded), encoded);
         int bytes = encoded.length + envelope.get(JmsField.BODY_LENGTH, 0);
-        return plan(envelope, bytes, Destination.NO_OWNER, "");
+        return plan(envelope, bytes, Destination.NO_OWNER, "", Handover.NONE);
     }
 
     /** The name comes first, because a STOMP client takes the first of similar headers. */
@@ -321,20 +332,28 @@ final class Publisher {
         return upload.bytes;
     }
 
-    private Plan plan(JmsFields envelope, int bytes, long connection, String clientId) {
+    private Plan plan(
+            JmsFields envelope, int bytes, long connection, String clientId, Handover handover) {
         JmsAddress address = envelope.get(JmsField.DESTINATION);
         JmsAddress queue = ReplyAliases.queueOf(address);
         Destination destination =
                 queue == null ? store.catalog().use(address) : store.catalog().get(queue);
         List<Subscription> targets =
-                Recipients.of(store.catalog(), destination, envelope, connection, clientId);
+                Recipients.of(
+                        store.catalog(), destination, envelope, connection, clientId, handover);
         boolean waits =
                 envelope.is(JmsField.ROUTE_WHEN_DUE)
                         && !destination.address().isQueue()
                         && store.catalog().gate().isOpenForLevel7();
         return waits
-                ? new Plan(envelope, bytes, destination, List.of(scheduleOf(destination)), targets)
-                : new Plan(envelope, bytes, destination, targets, List.of());
+                ? new Plan(
+                        envelope,
+                        bytes,
+                        destination,
+                        List.of(scheduleOf(destination)),
+                        targets,
+                        null)
+                : new Plan(envelope, bytes, destination, targets, List.of(), handover.deadLetter());
     }
 
     private Subscription scheduleOf(Destination topic) {
@@ -352,14 +371,15 @@ final class Publisher {
                         topic,
                         envelope,
                         envelope.get(JmsField.SENDER, Destination.NO_OWNER),
-                        envelope.get(JmsField.CLIENT_ID, ""));
+                        envelope.get(JmsField.CLIENT_ID, ""),
+                        Handover.NONE);
         store.payloads().retain(message.payload(), targets.size());
         List<RoutedMessage> parts = new ArrayList<>(1);
         for (int from = 0; from == 0 || from < targets.size(); from += COPIES_MAX) {
             var part = targets.subList(from, Math.min(targets.size(), from + COPIES_MAX));
             parts.add(
                     reserve(
-                            new Plan(envelope, message.bytes(), topic, part, List.of()),
+                            new Plan(envelope, message.bytes(), topic, part, List.of(), null),
                             message,
                             0));
         }
@@ -449,8 +469,8 @@ final class Publisher {
                         envelope.get(JmsField.EXPIRATION, 0L),
                         0,
                         MessageGroups.of(envelope),
-                        0,
-                        null,
+                        plan.deadLetter == null ? 0 : DeadLetter.OTHER_BROKER,
+                        plan.deadLetter,
                         store.index().keysOf(envelope));
         return reserve(plan, message, envelope.get(JmsField.DELIVERY_TIME, 0L));
     }

@@ -2,9 +2,14 @@ package io.waystation.broker.jms.session;
 
 import io.waystation.broker.jms.policy.StoredRoute;
 import io.waystation.broker.jms.queue.Catalog;
+import io.waystation.broker.jms.queue.DeadLetter;
 import io.waystation.broker.jms.queue.Destination;
 import io.waystation.broker.jms.queue.Subscription;
 import io.waystation.broker.jms.queue.SubscriptionSpec;
+import io.waystation.broker.jms.request.Caller;
+import io.waystation.broker.jms.store.FeatureGate;
+import io.waystation.wire.jms.JmsAddress;
+import io.waystation.wire.jms.JmsField;
 import io.waystation.wire.jms.JmsFields;
 
 import org.jspecify.annotations.Nullable;
@@ -29,7 +34,70 @@ final class Recipients {
     private final Queue<Destination> unvisited = new ArrayDeque<>();
     private final Set<Subscription> found = new LinkedHashSet<>();
 
-    private record Sent(JmsFields envelope, long connection, String clientId) {}
+    /**
+     * A message to route.
+     *
+     * @param copiedTo the destinations that the copy routes of its own destination pass over
+     * @param arrival only the routes that existed before it apply
+     */
+    private record Sent(
+            JmsFields envelope,
+            long connection,
+            String clientId,
+            Set<JmsAddress> copiedTo,
+            long arrival) {}
+
+    /** What another broker has done with a message that a bridge hands over. */
+    record Handover(
+            Set<JmsAddress> copiedTo,
+            @Nullable JmsAddress copyOf,
+            long arrival,
+            @Nullable DeadLetter deadLetter) {
+        static final Handover NONE = new Handover(Set.of(), null, 0, null);
+
+        /** Returns what holds for all messages of a request. */
+        static Handover of(JmsFields request, Caller caller) {
+            if (!request.has(JmsField.COPIED_TO)) {
+                return NONE;
+            }
+            caller.requireAdministrator();
+            Set<JmsAddress> copiedTo = new HashSet<>();
+            request.get(JmsField.COPIED_TO)
+                    .forEach(each -> copiedTo.add(each.get(JmsField.DESTINATION)));
+            return new Handover(copiedTo, null, 0, null);
+        }
+
+        static boolean isIn(JmsFields envelope) {
+            return envelope.has(JmsField.COPY_OF) || envelope.has(JmsField.DEAD_LETTER);
+        }
+
+        /** Adds what an envelope says, and removes that from the envelope. */
+        Handover takeFrom(JmsFields envelope, Caller caller, FeatureGate gate) {
+            caller.requireAdministrator();
+            boolean isDead = envelope.is(JmsField.DEAD_LETTER) && gate.isOpenForLevel7();
+            Handover taken =
+                    new Handover(
+                            copiedTo,
+                            envelope.find(JmsField.COPY_OF),
+                            envelope.get(JmsField.ARRIVAL, 0L),
+                            isDead ? DeadLetter.takeFrom(envelope) : null);
+            envelope.with(JmsField.COPY_OF, null)
+                    .with(JmsField.ARRIVAL, null)
+                    .with(JmsField.DEAD_LETTER, null);
+            return taken;
+        }
+
+        private boolean repeatsCopy(Catalog catalog, Destination target, JmsFields envelope) {
+            Destination source = copyOf == null ? null : catalog.find(copyOf);
+            if (source == null || source == target || target.id() > arrival) {
+                return false;
+            }
+            Sent original = new Sent(envelope, Destination.NO_OWNER, "", Set.of(), arrival);
+            Recipients earlier = new Recipients(catalog, source, original);
+            List<Subscription> _ = earlier.search();
+            return earlier.reached.contains(target);
+        }
+    }
 
     private Recipients(Catalog catalog, Destination first, @Nullable Sent message) {
         this.catalog = catalog;
@@ -43,10 +111,17 @@ final class Recipients {
             Destination destination,
             JmsFields envelope,
             long connection,
-            String clientId) {
+            String clientId,
+            Handover handover) {
+        if (handover.deadLetter != null) {
+            return List.of(destination.queue());
+        }
+        if (handover.repeatsCopy(catalog, destination, envelope)) {
+            return List.of();
+        }
         if (!destination.routesIn(catalog.routes()).isEmpty()) {
-            return new Recipients(catalog, destination, new Sent(envelope, connection, clientId))
-                    .search();
+            Sent sent = new Sent(envelope, connection, clientId, handover.copiedTo, Long.MAX_VALUE);
+            return new Recipients(catalog, destination, sent).search();
         }
         List<Subscription> targets = new ArrayList<>(1);
         for (Subscription subscription : catalog.sources().recipients(destination)) {
@@ -78,25 +153,39 @@ final class Recipients {
         }
     }
 
+    /** A message that another broker had forwarded would not have come from its source. */
+    private void follow(StoredRoute route, Destination source, Destination target) {
+        if (message == null
+                || source != first
+                || route.route().isForward()
+                || !message.copiedTo.contains(target.address())) {
+            reach(target);
+        }
+    }
+
     private void visit(Destination destination) {
         Set<Long> virtual = HashSet.newHashSet(1);
         boolean isForwarded = false;
         for (StoredRoute each : destination.routesIn(catalog.routes())) {
-            if (message != null && !each.selector().matches(message.envelope, 1)) {
+            if (message != null
+                    && (each.id() > message.arrival
+                            || !each.selector().matches(message.envelope, 1))) {
                 continue;
             }
             isForwarded |= message != null && each.route().isForward();
             if (each.route().isVirtual()) {
                 virtual.add(each.id());
             } else {
-                each.route().to().forEach(target -> reach(catalog.get(target.address())));
+                each.route()
+                        .to()
+                        .forEach(to -> follow(each, destination, catalog.get(to.address())));
             }
         }
         for (Subscription subscription : catalog.sources().recipients(destination)) {
             StoredRoute route = subscription.route();
             if (route != null && subscription.destination() != destination) {
                 if (virtual.contains(route.id())) {
-                    reach(subscription.destination());
+                    follow(route, destination, subscription.destination());
                 }
             } else if (!isForwarded && accepts(subscription, destination)) {
                 found.add(subscription);

@@ -30,6 +30,7 @@ import java.util.Set;
             RemoteBrokerCommand.class,
             BridgeCommand.Create.class,
             BridgeCommand.Status.class,
+            BridgeCommand.Queues.class,
             BridgeCommand.Start.class,
             BridgeCommand.Pause.class,
             BridgeCommand.Resume.class,
@@ -58,10 +59,20 @@ public final class BridgeCommand extends CommandGroup {
                     "broker",
                     "state",
                     "node",
+                    "queues",
                     "depth",
+                    "scheduled",
                     "rate",
                     "moved",
                     "setAside");
+            rows.valueStream()
+                    .filter(row -> !isJson() && HEALTHY.contains(row.path("state").asText()))
+                    .filter(row -> !row.path("problem").asText().isEmpty())
+                    .forEach(row ->
+                            out().println(
+                                            row.path("name").asText()
+                                                    + ": "
+                                                    + row.path("problem").asText()));
             List<String> problems =
                     rows.valueStream()
                             .filter(row -> !HEALTHY.contains(row.path("state").asText()))
@@ -101,7 +112,8 @@ public final class BridgeCommand extends CommandGroup {
         @Parameters(
                 index = "1",
                 paramLabel = "DESTINATION",
-                description = "Queue or topic in Waystation.")
+                description =
+                        "Queue or topic in Waystation, or a pattern of queues such as 'ORDERS.>'.")
         String destination = "";
 
         @Option(
@@ -141,6 +153,18 @@ public final class BridgeCommand extends CommandGroup {
     @Request(route = "GET /bridges")
     static final class Status extends StatusCommand {}
 
+    @Command(name = "queues", description = "Lists the queues of a bridge; -1 is unknown.")
+    @Request(route = "GET /bridges/{name}/queues")
+    static final class Queues extends RequestCommand {
+        @Parameters(paramLabel = "NAME", description = "Name of the bridge.")
+        String name = "";
+
+        @Override
+        protected void show(JsonNode response) {
+            print(response, "queue", "depth", "scheduled", "moved", "problem");
+        }
+    }
+
     @Command(
             name = "start",
             description =
@@ -166,7 +190,8 @@ public final class BridgeCommand extends CommandGroup {
     @Command(
             name = "delete",
             description =
-                    "Deletes a bridge, but not the bridged destination. Requires an administrator.")
+                    "Deletes a bridge, but not the bridged destinations. It is refused while"
+                            + " anything remains to be moved. Requires an administrator.")
     @Request(route = "DELETE /bridges/{name}")
     static final class Delete extends RequestCommand {
         @Parameters(paramLabel = "NAME", description = "Name of the bridge.")
@@ -176,8 +201,8 @@ public final class BridgeCommand extends CommandGroup {
                 names = "--force",
                 description =
                         "Discards outstanding replies and the messages in its subscription, and"
-                                + " leaves those that are set aside. If the remote broker is"
-                                + " unreachable, a subscription there remains.")
+                                + " leaves those that are set aside or remain at its source. If the"
+                                + " remote broker is unreachable, a subscription there remains.")
         boolean force;
     }
 }

@@ -19,6 +19,7 @@ import io.waystation.management.Rejection;
 import io.waystation.management.Resource;
 import io.waystation.management.Role;
 import io.waystation.management.core.connect.Cluster;
+import io.waystation.management.core.state.BridgeOutline;
 import io.waystation.management.monitoring.metrics.JmsSample;
 import io.waystation.management.monitoring.metrics.JmsSamples;
 import io.waystation.wire.jms.JmsAddress;
@@ -38,10 +39,12 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
 
 /** Manages JMS destinations, subscriptions and transactions for one operator. Thread-safe. */
 public final class JmsManagement {
@@ -85,9 +88,16 @@ public final class JmsManagement {
         return new JmsTransfers(context, broker, this);
     }
 
-    /** Returns all queues and topics, sorted by name. */
+    /** Returns all queues and topics but the bridges' own, sorted by name. */
     public List<JmsDestination> destinations() {
-        return describe(null).stream().sorted(Comparator.comparing(JmsDestination::name)).toList();
+        List<JmsDestination> all = describe(null);
+        Set<String> names = all.stream().map(JmsDestination::name).collect(Collectors.toSet());
+        return all.stream()
+                .filter(each ->
+                        each.kind() != DestinationKind.QUEUE
+                                || !BridgeOutline.isOwnQueue(each.name(), names))
+                .sorted(Comparator.comparing(JmsDestination::name))
+                .toList();
     }
 
     /** Returns a destination, and has it charted from now on. */

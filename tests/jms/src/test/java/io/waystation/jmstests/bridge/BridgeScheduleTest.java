@@ -1,0 +1,149 @@
+package io.waystation.jmstests.bridge;
+
+import static io.waystation.jmstests.bridge.BridgeAdmin.assertRefused;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+import java.util.List;
+
+import javax.jms.DeliveryMode;
+import javax.jms.JMSException;
+import javax.jms.Message;
+import javax.jms.MessageConsumer;
+
+/** Tests the move of scheduled messages. */
+@Tag("full")
+@Tag("migration")
+final class BridgeScheduleTest extends ClassicFixture {
+    private static final long HOUR_MS = 3_600_000;
+
+    /** Just long enough for the bridge to take a job. */
+    private static final long SOON_MS = 28_000;
+
+    private Message job(String text, long delayMs) throws JMSException {
+        Message message = theirs.session.createTextMessage(text);
+        message.setLongProperty("AMQ_SCHEDULED_DELAY", delayMs);
+        return message;
+    }
+
+    private int jobsAtClassic() throws Exception {
+        return classic.service.getJobSchedulerStore().getJobScheduler("JMS").getAllJobs().size();
+    }
+
+    @Test
+    void theyMoveWithTheirDueTimeAndArriveOnceEvenIfTheyAlsoFire() throws Exception {
+        startClassic(_ -> {});
+        String topic = "VirtualTopic.Later";
+        String consumerQueue = "Consumer.A." + topic;
+        classic.createQueue(consumerQueue);
+        bridge("all", "INBOUND", ">");
+        awaitQueue("all", consumerQueue, "depth", 0);
+
+        long sentMs = System.currentTimeMillis();
+        Message removed = job("removed", SOON_MS);
+        theirs.producer.send(
+                theirs.session.createQueue("REMOVED"),
+                removed,
+                DeliveryMode.PERSISTENT,
+                4,
+                HOUR_MS);
+        theirs.producer.setDisableMessageTimestamp(true);
+        theirs.send("UNDATED", job("undated", SOON_MS));
+        theirs.producer.setDisableMessageTimestamp(false);
+        theirs.send("SOON", job("soon", 1_000));
+        admin.await("all", "moved", 3);
+        admin.await("all", "scheduled", 0);
+        assertEquals(0, jobsAtClassic());
+        assertEquals("soon", ours.text("SOON"));
+
+        // As if the master had been killed between the store and the removal.
+        classic.denied.add("REMOVE");
+        theirs.producer.send(theirs.session.createTopic(topic), job("fires", SOON_MS));
+        admin.await("all", "moved", 4);
+        admin.control("all", "pause");
+        admin.control("all", "resume");
+        assertEquals(1, jobsAtClassic());
+
+        Message first = ours.receive("REMOVED");
+        assertEquals(removed.getJMSTimestamp() + SOON_MS, first.getJMSDeliveryTime());
+        assertEquals(first.getJMSDeliveryTime() + HOUR_MS, first.getJMSExpiration());
+        long lateMs = ours.receive("UNDATED").getJMSDeliveryTime() - sentMs - SOON_MS;
+        assertTrue(lateMs >= 0 && lateMs < 5_000, "" + lateMs);
+        assertEquals("fires", ours.text(consumerQueue));
+        admin.await("all", "scheduled", 0);
+        assertEquals(0, jobsAtClassic());
+        for (String queue : List.of(consumerQueue, "REMOVED", "UNDATED", "SOON")) {
+            expectNoMore(theirs, queue, ours);
+        }
+        classic.denied.clear();
+        delete("all");
+    }
+
+    @Test
+    void thoseThatCannotMoveAreShownAndPreventTheDeletion() throws Exception {
+        startClassic(_ -> {});
+        Message periodic = job("periodic", HOUR_MS);
+        periodic.setIntProperty("AMQ_SCHEDULED_REPEAT", 3);
+        theirs.send("J.PERIODIC", periodic);
+        theirs.send("UNRELATED", job("unrelated", HOUR_MS));
+        theirs.producer.send(
+                theirs.session.createQueue("J.HIDDEN"),
+                job("hidden", HOUR_MS),
+                DeliveryMode.PERSISTENT,
+                4,
+                1);
+        bridge("in", "INBOUND", "J.>");
+        JsonNode status =
+                admin.await("in", "problem", ".*periodic or cron schedules for J.PERIODIC.*");
+        assertEquals(1, status.path("scheduled").asInt());
+        assertEquals(1, status.path("depth").asInt());
+        assertRefused("periodic or cron", () -> delete("in"));
+        assertRefused("that it does not show (1)", () -> delete("in"));
+        assertEquals(3, jobsAtClassic());
+
+        classic.denied.add("write ActiveMQ.Scheduler.Management");
+        assertEquals(-1, admin.await("in", "scheduled", -1).path("depth").asInt());
+        assertRefused("scheduled messages at old are unknown", () -> delete("in"));
+    }
+
+    @Test
+    void thoseOfATopicWaitForItsLastSubscriber() throws Exception {
+        startClassic(_ -> {});
+        MessageConsumer subscriber =
+                theirs.session.createConsumer(theirs.session.createTopic("NEWS"));
+        theirs.producer.send(theirs.session.createTopic("NEWS"), job("news", HOUR_MS));
+        topicBridge("in", "INBOUND", "NEWS");
+        admin.await("in", "problem", "The scheduled messages for NEWS stay at old.*");
+        assertRefused("old has scheduled messages for NEWS", () -> delete("in"));
+        subscriber.close();
+        admin.await("in", "moved", 1);
+        admin.await("in", "scheduled", 0);
+        delete("in");
+        assertEquals(1, admin.api().get("/jms/topics/NEWS").path("scheduled").asInt());
+
+        topicBridge("out", "OUTBOUND", "NEWS");
+        admin.await("out", "scheduled", 1);
+        assertRefused("Waystation has scheduled messages for NEWS", () -> delete("out"));
+    }
+
+    @Test
+    void goingBackWaitsForThemAndABrokerWithoutASchedulerHasNone() throws Exception {
+        startClassic(service -> service.setSchedulerSupport(false));
+        bridge("in", "INBOUND", "K.>");
+        admin.await("in", "scheduled", 0);
+        delete("in");
+
+        ours.producer.setDeliveryDelay(HOUR_MS);
+        ours.send("K.LATER", "later");
+        JsonNode status = bridge("out", "OUTBOUND", "K.>");
+        assertEquals(1, status.path("scheduled").asInt());
+        assertEquals(1, status.path("depth").asInt());
+        assertRefused("Waystation has scheduled messages for K.LATER", () -> delete("out"));
+    }
+}
