@@ -3,6 +3,7 @@ package io.waystation.bridge.config;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.Rejection;
 import io.waystation.management.messaging.jms.DestinationKind;
+import io.waystation.wire.jms.AddressPattern;
 import io.waystation.wire.jms.DestinationPattern;
 import io.waystation.wire.jms.JmsAddress;
 import io.waystation.wire.jms.JmsProtocol;
@@ -115,11 +116,14 @@ public record Bridge(
         return hasPattern() ? local.name() : remoteDestination;
     }
 
-    /** Returns whether another bridge takes messages of the same queues the other way. */
+    /** Returns whether another bridge moves all of its queues the other way. */
     public boolean isReversedBy(Bridge other) {
         return !movesTopic()
                 && source().overlaps(other.target())
-                && target().overlaps(other.source());
+                && target().overlaps(other.source())
+                && (!hasPattern()
+                        || other.takesAllQueues()
+                        || destination.equals(other.destination));
     }
 
     public boolean movesInbound() {
@@ -187,8 +191,11 @@ public record Bridge(
         boolean overlaps(End other) {
             return kind == other.kind
                     && broker.equals(other.broker)
-                    && DestinationPattern.parse(names)
-                            .overlaps(DestinationPattern.parse(other.names));
+                    && pattern().overlaps(other.pattern());
+        }
+
+        private AddressPattern pattern() {
+            return AddressPattern.parse(AddressPattern.QUEUES + names);
         }
     }
 

@@ -32,7 +32,9 @@ final class Routes {
             routes = home.routes();
             readNs = System.nanoTime();
         }
-        return routes.stream().filter(each -> each.from().matches(source)).toList();
+        return routes.stream()
+                .filter(each -> each.from().matches(source.isQueue(), source.name()))
+                .toList();
     }
 
     boolean isCopied(JmsAddress source) {

@@ -78,10 +78,7 @@ final class BridgeDeadLettersTest extends ClassicFixture {
     @Test
     void theyReturnFromIndividualQueuesAndToASubscription() throws Exception {
         startClassic(individual("DEAD."));
-        admin.api()
-                .put(
-                        "/jms/policies/PAYMENTS",
-                        Map.of("settings", Map.of("deadLetterQueue", "DEAD.{name}")));
+        admin.api().put("/jms/policies/PAYMENTS", Map.of("deadLetterQueue", "DEAD.{name}"));
         reject("PAYMENTS", 2);
         try (Connection connection = classic.factory().createConnection()) {
             connection.setClientID("shop");

@@ -301,7 +301,9 @@ final class BridgeTest extends BridgeFixture {
             admin.api().delete("/bridges/" + bridge);
         }
         assertEquals(0, admin.api().get("/jms/subscriptions").size());
-        assertFalse(admin.api().get("/jms/queues").toString().contains("BOUND"));
+        for (String queue : List.of("INBOUND.state", "INBOUND.echoes", "OUTBOUND.state")) {
+            assertRefused("does not exist", () -> admin.depth("waystation." + queue));
+        }
     }
 
     @ParameterizedTest
@@ -317,7 +319,8 @@ final class BridgeTest extends BridgeFixture {
                     admin.await(name, "problem", ".*denied access.*permissions there")
                             .path("depth")
                             .asInt());
-            admin.api().delete("/bridges/" + name);
+            assertRefused("Waystation has messages", () -> admin.api().delete("/bridges/" + name));
+            admin.api().delete("/bridges/" + name + "?force=true");
             ours.expectNumbers(name, 0, 3);
         }
     }

@@ -19,7 +19,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.waystation.broker.jms.request.Caller;
 import io.waystation.broker.jms.store.Table;
+import io.waystation.internal.access.ClientRights;
+import io.waystation.internal.access.Permission;
+import io.waystation.internal.access.Permissions;
 import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.wire.WireException;
 import io.waystation.wire.jms.FullDestination;
@@ -29,11 +33,13 @@ import io.waystation.wire.jms.JmsError;
 import io.waystation.wire.jms.JmsField;
 import io.waystation.wire.jms.JmsFields;
 import io.waystation.wire.jms.JmsOperation;
+import io.waystation.wire.jms.JmsProtocol;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -42,6 +48,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /** Tests the routes that forward and copy messages between destinations. */
@@ -87,6 +94,50 @@ final class JmsRouteTest {
         node.assertEmpty();
     }
 
+    @Test
+    void onlyAnAdministratorCanSayWhatAnotherBrokerHasDone() {
+        client.putRoute("audit copy queue://IN queue://A,queue://B");
+        JmsFields pastTheRoute =
+                new JmsFields()
+                        .with(JmsField.MESSAGES, List.of(message(IN, "bridged").encode()))
+                        .with(
+                                JmsField.COPIED_TO,
+                                List.of(new JmsFields().with(JmsField.DESTINATION, A)));
+        JmsFields deadLetter =
+                message(IN, "dead")
+                        .with(JmsField.DEAD_LETTER, true)
+                        .with(
+                                PROPERTIES,
+                                Map.of(
+                                        "JMS_WaystationOrigin",
+                                        "A",
+                                        "JMS_WaystationOriginKind",
+                                        "queue"));
+        Permissions all = new Permissions(Map.of("IN", Permission.PUB));
+        ModelClient user =
+                node.connect(new Caller(new ClientRights("shop", "secret", false, all, all)));
+        JmsFields copy = message(IN, "copy").with(JmsField.COPY_OF, A);
+        for (Runnable send :
+                List.<Runnable>of(
+                        () -> user.call(JmsOperation.SEND, pastTheRoute),
+                        () -> user.send(deadLetter),
+                        () -> user.send(copy))) {
+            String refusal = assertThrows(WireException.class, send::run).getMessage();
+            assertTrue(refusal.contains("not an administrator"), refusal);
+        }
+
+        client.call(JmsOperation.SEND, pastTheRoute);
+        client.send(deadLetter);
+        node.crash();
+        assertEquals(
+                1,
+                client.transfer(JmsCommand.RETRY, new JmsFields().with(JmsField.DESTINATION, IN)));
+        assertEquals(List.of("bridged"), consume(IN));
+        assertEquals(List.of("dead"), consume(A));
+        assertEquals(List.of("bridged"), consume(B));
+        node.assertEmpty();
+    }
+
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
@@ -125,11 +176,73 @@ final class JmsRouteTest {
 
         JmsFields late = messages(message(IN, "late"));
         assertEquals(
-                "B",
-                FullDestination.nameIn(
-                        assertThrows(WireException.class, () -> client.call(SEND, late))));
+                B, assertThrows(FullDestination.class, () -> client.call(SEND, late)).address());
         assertFails(JmsError.BLOCKED, () -> client.call(SEND, late.with(JmsField.BLOCKED_MS, 0L)));
         Stream.of(IN, A, B).forEach(each -> assertEquals(List.of("first", "first"), consume(each)));
+    }
+
+    @Test
+    void theSessionsOfAllSourcesShareTheCreditOfTheirTarget() {
+        client.putRoute("r forward queue://IN.* queue://A");
+        client.configure(A, "messagesMax", 9_000L);
+
+        long credited =
+                LongStream.range(0, 12)
+                        .mapToObj(session ->
+                                messages(message(queue("IN." + session), "m"))
+                                        .with(JmsField.CREDIT, true)
+                                        .with(JmsField.STREAM, session))
+                        .filter(send -> client.call(SEND, send).is(JmsField.CREDIT))
+                        .count();
+
+        assertEquals((9_000 - 12) / JmsProtocol.UNCONFIRMED_SENDS_MAX, credited);
+    }
+
+    @Test
+    void aRouteWhoseLastTargetExceedsALimitCreatesNoDestination() {
+        client.putRoute("v copy topic://T.> queue://VTC.*.{name}");
+        String tooDeep = "queue://VTC.A.T" + ".x".repeat(20);
+
+        assertFails(
+                JmsError.LIMIT_EXCEEDED,
+                () -> client.putRoute("r copy queue://IN queue://A," + tooDeep));
+
+        assertEquals(List.of(), client.destinations());
+    }
+
+    @Test
+    void virtualRoutesThatDifferInTheirSelectorsAllFeedAQueue() {
+        client.putRoute("low copy topic://T.> queue://VTC.*.{name} n < 2");
+        client.putRoute("odd copy topic://T.> queue://VTC.*.{name} n = 1 OR n = 3");
+        client.putRoute("other copy topic://T.> queue://OTHER.*.{name}");
+        client.putRoute("specific copy topic://T.B queue://VTC.*.{name} n = 2");
+        long general = client.open(queue("VTC.A.T.A"));
+        long specific = client.open(queue("VTC.A.T.B"));
+
+        for (int n = 0; n < 4; n++) {
+            client.send(numbered(topic("T.A"), n), numbered(topic("T.B"), n));
+        }
+
+        assertEquals(List.of("m0", "m1", "m3"), client.consume(general));
+        assertEquals(List.of("m2"), client.consume(specific));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theBuiltInRouteContinuesToFeedTheQueuesOfASavedOne(boolean isReplaced) {
+        client.putRoute("v copy topic://VirtualTopic.> queue://Consumer.*.{name}");
+        long consumer = client.open(queue("Consumer.A.VirtualTopic.X"));
+
+        if (isReplaced) {
+            client.putRoute("v copy topic://VirtualTopic.Y queue://Consumer.*.{name}");
+        } else {
+            client.deleteRoute("v");
+        }
+
+        client.send(message(topic("VirtualTopic.X"), "first"));
+        node.crash();
+        client.send(message(topic("VirtualTopic.X"), "second"));
+        assertEquals(List.of("first", "second"), client.consume(consumer));
     }
 
     @Test

@@ -22,6 +22,7 @@ import io.waystation.management.core.connect.Cluster;
 import io.waystation.management.core.state.BridgeOutline;
 import io.waystation.management.monitoring.metrics.JmsSample;
 import io.waystation.management.monitoring.metrics.JmsSamples;
+import io.waystation.management.monitoring.metrics.VisibleSample;
 import io.waystation.wire.jms.JmsAddress;
 import io.waystation.wire.jms.JmsCommand;
 import io.waystation.wire.jms.JmsField;
@@ -44,6 +45,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /** Manages JMS destinations, subscriptions and transactions for one operator. Thread-safe. */
@@ -98,6 +100,14 @@ public final class JmsManagement {
                                 || !BridgeOutline.isOwnQueue(each.name(), names))
                 .sorted(Comparator.comparing(JmsDestination::name))
                 .toList();
+    }
+
+    /** Returns the latest sample of the queues and topics that the user may see. */
+    public VisibleSample sample() {
+        Predicate<Resource> isPermitted = context.permitted(SEE_JMS);
+        return new VisibleSample(
+                context.filtered().read(SEE_JMS, samples::latest),
+                load -> isPermitted.test(Resource.destination(load.name())));
     }
 
     /** Returns a destination, and has it charted from now on. */
