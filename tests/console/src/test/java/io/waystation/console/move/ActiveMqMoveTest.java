@@ -113,7 +113,7 @@ final class ActiveMqMoveTest {
         after.awaitAll();
         finish("all");
         assertEquals(1, queue(REMINDERS).required("scheduled").asInt());
-        run("jms purge " + REMINDERS);
+        run("jms purge --yes " + REMINDERS);
         assertNothingFollows(after);
     }
 

@@ -59,7 +59,11 @@ final class Classic implements AutoCloseable {
         process =
                 ServerProcess.start(
                         new ServerProcess.Launch(
-                                "classic", command, Map.of(), directory, Pattern.compile("^READY$")));
+                                "classic",
+                                command,
+                                Map.of(),
+                                directory,
+                                Pattern.compile("^READY$")));
         process.awaitReady(TestCluster.LIMIT);
     }
 

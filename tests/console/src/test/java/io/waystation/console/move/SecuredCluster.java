@@ -33,7 +33,8 @@ final class SecuredCluster implements AutoCloseable {
         for (String node : TestCluster.NAMES) {
             Files.writeString(
                     nodes.home(node).resolve("etc/waystation.properties"),
-                    "%nprotocol.ports = openwire@%d,stomp@%d%n".formatted(port(node), port(node) + 1),
+                    "%nprotocol.ports = openwire@%d,stomp@%d%n"
+                            .formatted(port(node), port(node) + 1),
                     StandardOpenOption.APPEND);
         }
         nodes.start().setUpAdministrator();
