@@ -88,11 +88,21 @@ final class RouteRequests {
                                 .map(queue -> route.topicOf(queue.destination().address().name()))
                                 .filter(Objects::nonNull)
                                 .toList());
-        catalog.declareAll(route.namedDestinations());
+        declareAll(route.namedDestinations());
         List<Subscription> former = release(route.name());
         routes.put(route, selector);
         former.forEach(catalog.sources()::resume);
         queuesOf(route).forEach(catalog.sources()::resume);
+    }
+
+    /** Declares destinations, and creates the missing ones: all of them, or none. */
+    private void declareAll(List<JmsAddress> named) {
+        List<JmsAddress> missing =
+                named.stream().filter(each -> catalog.find(each) == null).toList();
+        if (!missing.isEmpty()) {
+            catalog.requireRoomFor(missing);
+        }
+        named.forEach(each -> catalog.declare(catalog.ensure(each, Destination.NO_OWNER)));
     }
 
     void delete(JmsFields request) {

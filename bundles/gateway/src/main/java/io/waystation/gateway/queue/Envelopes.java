@@ -148,8 +148,7 @@ final class Envelopes {
             envelope.with(
                     JmsField.DELIVERY_TIME, Math.max(message.deliveryTimeMs(), nowMs + delayMs));
             // Artemis's properties, like a delivery delay, choose the subscriptions at once.
-            if (message.properties().containsKey(VendorSchedule.DELAY)
-                    && !envelope.get(JmsField.DESTINATION).isQueue()) {
+            if (message.properties().containsKey(VendorSchedule.DELAY)) {
                 envelope.with(JmsField.ROUTE_WHEN_DUE, true);
             }
         }

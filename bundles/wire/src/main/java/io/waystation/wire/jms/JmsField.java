@@ -319,9 +319,9 @@ public final class JmsField<T> {
     public static final JmsField<byte[]> ORIGINAL = define(18, "ORIGINAL", FieldType.BYTES);
 
     /**
-     * True in the envelope of a delayed message for a topic, if it goes to the subscriptions that
-     * exist when it is due. The broker then adds {@link #SENDER} and {@link #CLIENT_ID}, for {@link
-     * #NO_LOCAL}. Feature level 7.
+     * True in the envelope of a delayed message, if each topic that it reaches gives it to the
+     * subscriptions that exist when it is due. The broker then adds {@link #SENDER} and {@link
+     * #CLIENT_ID}, for {@link #NO_LOCAL}. Feature level 7.
      */
     public static final JmsField<Boolean> ROUTE_WHEN_DUE =
             define(19, "ROUTE_WHEN_DUE", FieldType.FLAG);

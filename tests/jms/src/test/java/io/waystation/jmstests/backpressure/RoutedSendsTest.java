@@ -58,6 +58,20 @@ class RoutedSendsTest extends BackPressureFixture {
     }
 
     @Test
+    void aScheduledMessageForAQueueWaitsAtItsTargetTopic() throws Exception {
+        String topic = name + ".TOPIC";
+        route("forward", "queue://" + other, "topic://" + topic);
+
+        stomp().confirm(
+                        "SEND",
+                        "m",
+                        "destination:/queue/" + other,
+                        "AMQ_SCHEDULED_DELAY:" + FOR_EVER);
+
+        assertEquals(1, nodes.api.get("/jms/topics/" + topic).required("scheduled").asInt());
+    }
+
+    @Test
     void aSendDoesNotWaitForEverForTheConsumerOfItsTargetBehindIt() throws Exception {
         fill(queue, 0);
         route("forward", "queue://" + other, "queue://" + queue);

@@ -328,6 +328,53 @@ final class JmsRouteTest {
     }
 
     @Test
+    void aScheduledMessageOfAQueueReachesTheLaterSubscribersOfItsTargets() {
+        client.putRoute("r copy queue://IN queue://A,topic://T");
+        long early = client.open(topic("T"));
+        client.send(dueLater(IN));
+        long late = client.open(topic("T"));
+        node.crash();
+        assertEquals(List.of(), client.consume(early));
+
+        node.advanceTime(11_000);
+
+        Stream.of(early, late).forEach(each -> assertEquals(List.of("m"), client.consume(each)));
+        Stream.of(IN, A).forEach(each -> assertEquals(List.of("m"), consume(each)));
+        node.assertEmpty();
+    }
+
+    @Test
+    void aScheduledMessageArrivesOnceWhereTwoPathsMerge() {
+        client.putRoute("r forward queue://IN queue://A,topic://T");
+        client.putRoute("back copy topic://T queue://A");
+        client.putRoute("both forward queue://B topic://U.1,topic://U.2");
+        long subscriber = client.open(vendor(topic("U.*")));
+        client.send(dueLater(IN), dueLater(B));
+
+        node.advanceTime(11_000);
+
+        assertEquals(List.of("m"), consume(A));
+        assertEquals(List.of("m"), client.consume(subscriber));
+    }
+
+    private JmsFields dueLater(JmsAddress destination) {
+        return message(destination, "m")
+                .with(JmsField.DELIVERY_TIME, node.clock.wallMs() + 10_000)
+                .with(JmsField.ROUTE_WHEN_DUE, true);
+    }
+
+    @Test
+    void noRouteAppliesToATemporaryDestination() {
+        JmsAddress replies = new JmsAddress(JmsAddress.Kind.TEMPORARY_QUEUE, "replies");
+        client.putRoute("r forward queue://> topic://T");
+        client.call(JmsOperation.CREATE_DESTINATION, fields(DESTINATION, replies));
+
+        client.send(message(replies, "private"));
+
+        assertEquals(List.of("private"), consume(replies));
+    }
+
+    @Test
     @Tag("full")
     @Tag("simulation")
     void theTargetsOfAllRoutesAndTheCopiesOfOneMessageAreLimited() {

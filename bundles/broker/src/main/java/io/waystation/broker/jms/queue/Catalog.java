@@ -162,16 +162,8 @@ public final class Catalog {
         }
     }
 
-    /** Declares permanent destinations, and creates the missing ones: all of them, or none. */
-    public void declareAll(List<JmsAddress> addresses) {
-        List<JmsAddress> missing = addresses.stream().filter(each -> find(each) == null).toList();
-        if (!missing.isEmpty()) {
-            requireRoomFor(missing);
-        }
-        addresses.forEach(address -> declare(ensure(address, Destination.NO_OWNER)));
-    }
-
-    private void requireRoomFor(List<JmsAddress> added) {
+    /** Throws unless all of these new destinations can be created. */
+    public void requireRoomFor(List<JmsAddress> added) {
         Limit.DESTINATIONS.check(destinations.size() + (long) added.size());
         Limit.SUBSCRIPTIONS.check(liveSubscriptions + (long) added.size());
         sources.requireRoomFor(added);

@@ -28,8 +28,10 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.LongConsumer;
 
 /**
@@ -51,7 +53,7 @@ final class Publisher {
     /**
      * A validated message and the subscriptions that accept it.
      *
-     * @param expected the present subscribers, if the only target is the topic's schedule. They
+     * @param expected the present subscribers behind the topics' schedules among the targets. They
      *     must have room too, or scheduled messages would void their limits
      */
     private record Plan(
@@ -328,13 +330,19 @@ final class Publisher {
                 queue == null ? store.catalog().use(address) : store.catalog().get(queue);
         List<Subscription> targets =
                 Recipients.of(store.catalog(), destination, envelope, connection, clientId);
-        boolean waits =
-                envelope.is(JmsField.ROUTE_WHEN_DUE)
-                        && !destination.address().isQueue()
-                        && store.catalog().gate().isOpenForLevel7();
-        return waits
-                ? new Plan(envelope, bytes, destination, List.of(scheduleOf(destination)), targets)
-                : new Plan(envelope, bytes, destination, targets, List.of());
+        Recipients.Deferral deferral =
+                envelope.is(JmsField.ROUTE_WHEN_DUE) && store.catalog().gate().isOpenForLevel7()
+                        ? Recipients.untilDue(
+                                store.catalog(), destination, envelope, connection, clientId)
+                        : null;
+        if (deferral == null) {
+            return new Plan(envelope, bytes, destination, targets, List.of());
+        }
+        List<Subscription> holders = new ArrayList<>(deferral.queues());
+        deferral.topics().forEach(topic -> holders.add(scheduleOf(topic)));
+        Set<Subscription> expected = new LinkedHashSet<>(targets);
+        deferral.queues().forEach(expected::remove);
+        return new Plan(envelope, bytes, destination, holders, List.copyOf(expected));
     }
 
     private Subscription scheduleOf(Destination topic) {

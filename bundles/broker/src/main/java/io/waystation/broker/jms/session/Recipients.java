@@ -29,6 +29,19 @@ final class Recipients {
     private final Queue<Destination> unvisited = new ArrayDeque<>();
     private final Set<Subscription> found = new LinkedHashSet<>();
 
+    /** The topics at which the search has stopped; null if it goes through them. */
+    private @Nullable List<Destination> stops;
+
+    private boolean hasMerged;
+
+    /**
+     * The way of a message that topics route only when it is due.
+     *
+     * @param queues the subscriptions that it reaches without a topic
+     * @param topics the first topic on each other path
+     */
+    record Deferral(List<Subscription> queues, List<Destination> topics) {}
+
     private record Sent(JmsFields envelope, long connection, String clientId) {}
 
     private Recipients(Catalog catalog, Destination first, @Nullable Sent message) {
@@ -57,6 +70,29 @@ final class Recipients {
         return targets;
     }
 
+    /**
+     * Returns where a scheduled message waits. The result is null if it reaches no topic, or if two
+     * of its paths merge, because separate schedules would deliver it twice.
+     */
+    static @Nullable Deferral untilDue(
+            Catalog catalog,
+            Destination destination,
+            JmsFields envelope,
+            long connection,
+            String clientId) {
+        if (!destination.address().isQueue()) {
+            return new Deferral(List.of(), List.of(destination));
+        }
+        Sent message = new Sent(envelope, connection, clientId);
+        Recipients whole = new Recipients(catalog, destination, message);
+        whole.search();
+        List<Destination> topics = new ArrayList<>();
+        Recipients near = new Recipients(catalog, destination, message);
+        near.stops = topics;
+        List<Subscription> queues = near.search();
+        return whole.hasMerged || topics.isEmpty() ? null : new Deferral(queues, topics);
+    }
+
     /** Returns at least the subscriptions that any message for a destination can reach. */
     static List<Subscription> possible(Catalog catalog, Destination destination) {
         return destination.routesIn(catalog.routes()).isEmpty()
@@ -73,7 +109,11 @@ final class Recipients {
     }
 
     private void reach(Destination destination) {
-        if (reached.add(destination)) {
+        if (!reached.add(destination)) {
+            hasMerged = true;
+        } else if (stops != null && !destination.address().isQueue()) {
+            stops.add(destination);
+        } else {
             unvisited.add(destination);
         }
     }
@@ -100,7 +140,7 @@ final class Recipients {
                     reach(subscription.destination());
                 }
             } else if (!isForwarded && accepts(subscription, destination)) {
-                found.add(subscription);
+                hasMerged |= !found.add(subscription);
             }
         }
     }
