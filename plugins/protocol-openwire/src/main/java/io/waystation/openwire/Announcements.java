@@ -6,6 +6,7 @@ import io.waystation.spi.protocol.queue.QueueAddress;
 import io.waystation.spi.protocol.queue.QueueMessage;
 
 import org.apache.activemq.advisory.AdvisorySupport;
+import org.apache.activemq.command.ActiveMQDestination;
 import org.apache.activemq.command.ActiveMQMessage;
 import org.apache.activemq.command.ConsumerInfo;
 import org.apache.activemq.command.DestinationInfo;
@@ -88,12 +89,24 @@ final class Announcements {
                 exists
                         ? DestinationInfo.ADD_OPERATION_TYPE
                         : DestinationInfo.REMOVE_OPERATION_TYPE);
-        ActiveMQMessage message = new ActiveMQMessage();
-        message.setMessageId(new MessageId(producer, ++sequence));
-        message.setDestination(
-                AdvisorySupport.getDestinationAdvisoryTopic(change.getDestination()));
-        message.setType(AdvisorySupport.ADIVSORY_MESSAGE_TYPE);
+        ActiveMQMessage message =
+                newAdvisory(AdvisorySupport.getDestinationAdvisoryTopic(change.getDestination()));
         message.setDataStructure(change);
         outgoing.dispatch(receiver, message);
+    }
+
+    /** Sends an expired message, which makes a session deliver and which its client discards. */
+    void wake(ConsumerInfo receiver) {
+        ActiveMQMessage message = newAdvisory(receiver.getDestination());
+        message.setExpiration(1);
+        outgoing.dispatch(receiver, message);
+    }
+
+    private ActiveMQMessage newAdvisory(ActiveMQDestination topic) {
+        ActiveMQMessage message = new ActiveMQMessage();
+        message.setMessageId(new MessageId(producer, ++sequence));
+        message.setDestination(topic);
+        message.setType(AdvisorySupport.ADIVSORY_MESSAGE_TYPE);
+        return message;
     }
 }

@@ -9,7 +9,9 @@ import org.apache.activemq.command.ConsumerInfo;
 import org.apache.activemq.command.MessageAck;
 import org.jspecify.annotations.Nullable;
 
+import java.util.ArrayDeque;
 import java.util.Arrays;
+import java.util.Deque;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -31,17 +33,20 @@ final class DestinationWatch implements Reader {
                     "ActiveMQ.Advisory.Topic", Kind.TOPIC,
                     "ActiveMQ.Advisory.TempQueue", Kind.TEMPORARY_QUEUE,
                     "ActiveMQ.Advisory.TempTopic", Kind.TEMPORARY_TOPIC);
+    private static final int ADVISORIES_PER_WRITE = 500;
     private static final long PAUSE_MS_MIN = 1_000;
     private static final long PAUSE_MS_MAX = 15_000;
 
     /** The pause is this multiple of a listing's duration, so that a busy master is asked less. */
     private static final int PAUSE_FACTOR = 50;
 
+    private static final List<Long> WAKE_DELAYS_MS = List.of(200L, 5_000L);
+
     private final Client client;
     private final ConsumerInfo info;
     private final List<Kind> kinds;
     private final CompletionStage<Void> opened;
-    private Set<QueueAddress> announced = Set.of();
+    private Set<QueueAddress> known = Set.of();
     private boolean isClosed;
 
     DestinationWatch(Client client, ConsumerInfo info) {
@@ -56,7 +61,7 @@ final class DestinationWatch implements Reader {
         this.client = client;
         this.info = info;
         kinds = namesOf(info).stream().map(TOPICS::get).distinct().toList();
-        opened = update();
+        opened = update().thenRun(this::wakeSession);
     }
 
     static boolean isFor(ConsumerInfo info) {
@@ -100,6 +105,17 @@ final class DestinationWatch implements Reader {
         return Client.DONE;
     }
 
+    /**
+     * {@code DestinationSource} stops and starts its session for each of its listeners. Advisories
+     * that arrive meanwhile can stay in the client until the session gets another message.
+     */
+    private void wakeSession() {
+        for (long delayMs : WAKE_DELAYS_MS) {
+            client.outgoing()
+                    .schedule(delayMs, () -> whenWritable(() -> client.announcements().wake(info)));
+        }
+    }
+
     private CompletionStage<Void> update() {
         long startNs = System.nanoTime();
         Set<QueueAddress> existing = new LinkedHashSet<>();
@@ -114,28 +130,36 @@ final class DestinationWatch implements Reader {
         return listed.thenRun(() -> {
             if (!isClosed) {
                 long tookMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNs);
-                announceMissing(announced, existing, false);
-                announceMissing(existing, announced, true);
-                announced = existing;
-                updateAfter(Math.clamp(PAUSE_FACTOR * tookMs, PAUSE_MS_MIN, PAUSE_MS_MAX));
+                Deque<QueueAddress> changed = new ArrayDeque<>();
+                known.stream().filter(each -> !existing.contains(each)).forEach(changed::add);
+                existing.stream().filter(each -> !known.contains(each)).forEach(changed::add);
+                known = existing;
+                announce(changed, Math.clamp(PAUSE_FACTOR * tookMs, PAUSE_MS_MIN, PAUSE_MS_MAX));
             }
         });
     }
 
-    private void announceMissing(Set<QueueAddress> all, Set<QueueAddress> other, boolean exists) {
-        all.stream()
-                .filter(address -> !other.contains(address))
-                .forEach(address -> client.announcements().announce(info, address, exists));
+    /** Writes as fast as the client reads, and then waits for the next update. */
+    private void announce(Deque<QueueAddress> changed, long pauseMs) {
+        for (int i = 0; i < ADVISORIES_PER_WRITE && !changed.isEmpty(); i++) {
+            QueueAddress address = changed.remove();
+            client.announcements().announce(info, address, known.contains(address));
+        }
+        if (changed.isEmpty()) {
+            client.outgoing()
+                    .schedule(pauseMs, () -> whenWritable(() -> client.reportFailureOf(update())));
+        } else {
+            whenWritable(() -> announce(changed, pauseMs));
+        }
     }
 
-    /** Waits for the socket too, which ends the updates once that has closed. */
-    private void updateAfter(long pauseMs) {
-        Runnable next =
-                () -> {
+    /** Drops the action once the consumer or the socket has closed. */
+    private void whenWritable(Runnable action) {
+        client.outgoing()
+                .whenWritable(() -> {
                     if (!isClosed) {
-                        client.reportFailureOf(update());
+                        action.run();
                     }
-                };
-        client.outgoing().schedule(pauseMs, () -> client.outgoing().whenWritable(next));
+                });
     }
 }

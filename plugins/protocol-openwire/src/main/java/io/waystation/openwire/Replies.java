@@ -12,7 +12,7 @@ import java.util.stream.Gatherers;
 
 /** Sends the replies to a management request to its {@code JMSReplyTo}, with the user's rights. */
 record Replies(QueueSender sender, QueueMessage request) {
-    private static final int MESSAGES_PER_SEND = 100;
+    static final int MESSAGES_PER_SEND = 100;
 
     /** Returns the reply address, or throws if the request has none. */
     QueueAddress require() {

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -89,14 +90,19 @@ final class Statistics {
         String name = rest.substring(rest.startsWith(".") ? 1 : 0).replace(END_OF_LIST, "");
         boolean marksEnd = rest.contains(END_OF_LIST) || has(END_OF_LIST);
         return measure(DestinationName.parse(name, request.destination().kind()).parts())
-                .thenCompose(_ -> {
-                    List<QueueMessage> all = new ArrayList<>();
-                    found.values().forEach(each -> all.add(describe(each)));
-                    if (marksEnd) {
-                        all.add(replyOf(Map.of()));
-                    }
-                    return replies.send(all);
-                });
+                .thenCompose(_ -> sendEach(found.values().iterator()))
+                .thenCompose(_ -> replies.send(marksEnd ? List.of(replyOf(Map.of())) : List.of()));
+    }
+
+    /** Builds the replies as they are stored, because a pattern may match very many. */
+    private CompletionStage<Void> sendEach(Iterator<QueueFigures> remaining) {
+        List<QueueMessage> part = new ArrayList<>();
+        while (remaining.hasNext() && part.size() < Replies.MESSAGES_PER_SEND) {
+            part.add(describe(remaining.next()));
+        }
+        return part.isEmpty()
+                ? Client.DONE
+                : replies.send(part).thenCompose(_ -> sendEach(remaining));
     }
 
     private CompletionStage<Void> measure(List<QueueAddress> patterns) {

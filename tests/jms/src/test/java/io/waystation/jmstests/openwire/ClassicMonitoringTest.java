@@ -19,11 +19,15 @@ import jakarta.jms.TemporaryQueue;
 import org.apache.activemq.ActiveMQConnection;
 import org.apache.activemq.advisory.DestinationSource;
 import org.apache.activemq.command.ActiveMQDestination;
+import org.apache.activemq.command.ActiveMQMessage;
 import org.apache.activemq.command.ActiveMQQueue;
 import org.apache.activemq.command.ActiveMQTopic;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
@@ -92,6 +96,31 @@ class ClassicMonitoringTest extends OpenWireFixture {
         Destination missing = new ActiveMQQueue(STATISTICS + "." + name + ".NONE" + END_OF_LIST);
         MapMessage end = (MapMessage) next(ask(session, missing, session.createMessage()));
         assertFalse(end.getMapNames().hasMoreElements());
+    }
+
+    @Test
+    @Tag("full")
+    @Tag("jms")
+    void moreDestinationsThanFitIntoAPageAreAllListed() throws Exception {
+        Session sender = connection.createSession(true, 0);
+        MessageProducer producer = sender.createProducer(null);
+        for (String number : numbers(0, 1_100)) {
+            producer.send(new ActiveMQQueue(name + "." + number), sender.createMessage());
+        }
+        sender.commit();
+
+        assertEquals(
+                1_100, sizes(session, new ActiveMQQueue(STATISTICS + "." + name + ".*")).size());
+        DestinationSource source = ((ActiveMQConnection) connection).getDestinationSource();
+        Awaitility.await()
+                .atMost(Duration.ofMillis(WAIT_MS))
+                .untilAsserted(() ->
+                        assertEquals(
+                                1_100,
+                                source.getQueues().stream()
+                                        .filter(each -> each.getPhysicalName().startsWith(name))
+                                        .count(),
+                                problems::toString));
     }
 
     @Test
@@ -185,6 +214,23 @@ class ClassicMonitoringTest extends OpenWireFixture {
         assertEquals(Set.of("+" + added, "-" + queue), Set.of(first, next(events)));
         assertFalse(source.getQueues().contains((ActiveMQQueue) queue));
         source.stop();
+    }
+
+    /** Without it, a client that is still setting its listeners may keep a part of the list. */
+    @Test
+    void anExpiredMessageFollowsTheListAndWakesTheSession() throws Exception {
+        classicDiffers("sends no such message");
+        MessageConsumer consumer =
+                connect("jms.consumerExpiryCheckEnabled=false")
+                        .createSession()
+                        .createConsumer(new ActiveMQTopic("ActiveMQ.Advisory.TempTopic"));
+
+        ActiveMQMessage message = (ActiveMQMessage) next(consumer);
+        while (message.getDataStructure() != null) {
+            message = (ActiveMQMessage) next(consumer);
+        }
+
+        assertTrue(message.isExpired());
     }
 
     /** Returns the sizes in the replies that precede the end marker, by destination. */

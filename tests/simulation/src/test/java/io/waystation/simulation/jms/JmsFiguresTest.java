@@ -348,6 +348,22 @@ final class JmsFiguresTest {
     }
 
     @Test
+    void aClientsListOmitsTheQueuesOfBridgesAndNamesThatListOthers() {
+        Stream.of("waystation.a.state", "waystation.a.aside", "waystation.gone.aside", "A,B", "A")
+                .forEach(name -> client.send(stamped(JmsAddress.queue(name), "x")));
+
+        JmsFields page =
+                client.call(
+                        JmsOperation.MEASURE, fields(JmsField.DESTINATION, JmsAddress.queue(">")));
+
+        assertEquals(
+                List.of("waystation.gone.aside", "A"),
+                page.get(JmsField.ITEMS).stream()
+                        .map(item -> item.get(JmsField.DESTINATION).name())
+                        .toList());
+    }
+
+    @Test
     void raisesAgeAndDeadLetterAlarmsAtTheirThresholds() {
         client.manage(
                 JmsCommand.PUT_POLICY,

@@ -1,5 +1,6 @@
 package io.waystation.broker.jms.queue;
 
+import io.waystation.wire.jms.BridgeQueues;
 import io.waystation.wire.jms.DestinationPattern;
 import io.waystation.wire.jms.JmsAddress;
 import io.waystation.wire.jms.JmsField;
@@ -63,8 +64,9 @@ public final class Measurement {
     public JmsFields pageForClient(JmsFields request, Predicate<Destination> isVisible) {
         JmsAddress asked = request.get(JmsField.DESTINATION);
         DestinationPattern pattern = DestinationPattern.parse(asked.name());
+        boolean isList = DestinationPattern.hasWildcard(asked.name());
         Collection<Destination> remaining =
-                DestinationPattern.hasWildcard(asked.name())
+                isList
                         ? store.catalog().destinationsFrom(request.get(JmsField.CURSOR, 0L))
                         : Stream.ofNullable(store.catalog().find(asked)).toList();
         List<JmsFields> items = new ArrayList<>();
@@ -79,6 +81,7 @@ public final class Measurement {
             if (address.kind() == asked.kind()
                     && isPlain(address.name())
                     && pattern.matches(address.name())
+                    && !(isList && belongsToBridge(address))
                     && isVisible.test(destination)) {
                 visited += Math.max(0, destination.subscriptions.size() - 1);
                 items.add(
@@ -88,6 +91,13 @@ public final class Measurement {
             }
         }
         return page.with(JmsField.ITEMS, items);
+    }
+
+    private boolean belongsToBridge(JmsAddress address) {
+        return address.isQueue()
+                && BridgeQueues.contains(
+                        address.name(),
+                        name -> store.catalog().find(JmsAddress.queue(name)) != null);
     }
 
     /** The topic of a wildcard or composite subscription names others, which have other rules. */

@@ -1,5 +1,7 @@
 package io.waystation.management.monitoring.metrics;
 
+import io.waystation.wire.jms.BridgeQueues;
+
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -32,7 +34,16 @@ public final class VisibleSample {
                 .filter(isVisible);
     }
 
+    /** Returns all but the bridges' own queues. */
     public Stream<JmsLoad> all() {
-        return sample.destinations().values().stream().filter(isVisible);
+        return sample.destinations().values().stream()
+                .filter(load -> isVisible.test(load) && !belongsToBridge(load));
+    }
+
+    private boolean belongsToBridge(JmsLoad load) {
+        return load.type().equals("queue")
+                && BridgeQueues.contains(
+                        load.name(),
+                        name -> sample.destinations().containsKey(JmsLoad.subject("queue", name)));
     }
 }

@@ -39,6 +39,7 @@ class JolokiaTest {
         add("queue", "ORDERS", new JmsFigures(10, 0, 1, 30, 4, 0, false).plusStates(2, 5));
         add("topic", "ORDERS", ready(1));
         add("queue", "SECRET", ready(1_000));
+        add("queue", "waystation.old.state", ready(100));
         add("queue", "a:b", ready(2));
         add("queue", "a_b", ready(3));
         add("queue", "x/y!z=*,", ready(4));
