@@ -30,6 +30,7 @@ import org.apache.activemq.command.ActiveMQTempQueue;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -172,10 +173,12 @@ class OpenWireAccessTest {
             assertThrows(
                     JMSSecurityException.class, () -> session.createProducer(broker).send(request));
 
-            DestinationSource source = ((ActiveMQConnection) connection).getDestinationSource();
             // The advisories of a session arrive in order, and the last one lists this topic.
             TemporaryTopic last = session.createTemporaryTopic();
-            Awaitility.await().until(() -> source.getTemporaryTopics().contains(last));
+            DestinationSource source = ((ActiveMQConnection) connection).getDestinationSource();
+            Awaitility.await()
+                    .atMost(Duration.ofMillis(OpenWireFixture.WAIT_MS))
+                    .until(() -> source.getTemporaryTopics().contains(last));
             assertEquals(
                     Set.of(new ActiveMQQueue("ORDERS"), new ActiveMQQueue("OUT.MINE")),
                     source.getQueues());
