@@ -39,6 +39,9 @@ final class Management {
     }
 
     private static @Nullable Service serviceOf(String name) {
+        if (Scheduler.isDestination(name)) {
+            return Scheduler::answer;
+        }
         return Statistics.isDestination(name) ? Statistics::answer : null;
     }
 

@@ -53,6 +53,12 @@ final class Inbox {
      * @param source the fields that identify the message in a {@code READ_CHUNK}
      */
     CompletableFuture<JmsFields> withBody(JmsFields envelope, Supplier<JmsFields> source) {
+        return withBody(envelope, JmsOperation.READ_CHUNK, source);
+    }
+
+    /** Like {@link #withBody(JmsFields, Supplier)}, with another operation that reads chunks. */
+    CompletableFuture<JmsFields> withBody(
+            JmsFields envelope, JmsOperation operation, Supplier<JmsFields> source) {
         int length = envelope.get(JmsField.BODY_LENGTH, 0);
         Envelopes.checkBodyLength(length);
         return calls.outflow.whenRoom(
@@ -60,20 +66,21 @@ final class Inbox {
                 () ->
                         length == 0
                                 ? CompletableFuture.completedFuture(envelope)
-                                : read(source.get(), 0, new byte[length], 0)
+                                : read(operation, source.get(), 0, new byte[length], 0)
                                         .thenApply(body -> envelope.with(JmsField.BODY, body)));
     }
 
-    private CompletableFuture<byte[]> read(JmsFields source, int index, byte[] body, int filled) {
+    private CompletableFuture<byte[]> read(
+            JmsOperation operation, JmsFields source, int index, byte[] body, int filled) {
         if (filled == body.length) {
             return CompletableFuture.completedFuture(body);
         }
         return calls.link
-                .call(JmsOperation.READ_CHUNK, source.with(JmsField.INDEX, index))
+                .call(operation, source.with(JmsField.INDEX, index))
                 .thenCompose(response -> {
                     byte[] chunk = response.get(JmsField.BODY);
                     System.arraycopy(chunk, 0, body, filled, chunk.length);
-                    return read(source, index + 1, body, filled + chunk.length);
+                    return read(operation, source, index + 1, body, filled + chunk.length);
                 });
     }
 

@@ -13,6 +13,7 @@ import io.waystation.spi.protocol.queue.QueueConsumer;
 import io.waystation.spi.protocol.queue.QueueFigures;
 import io.waystation.spi.protocol.queue.QueueListener;
 import io.waystation.spi.protocol.queue.QueueLogin;
+import io.waystation.spi.protocol.queue.QueueSchedule;
 import io.waystation.spi.protocol.queue.QueueSender;
 import io.waystation.spi.protocol.queue.QueueTransaction;
 import io.waystation.wire.jms.JmsCommand;
@@ -211,6 +212,11 @@ public final class Queues implements QueueConnection {
     @Override
     public QueueBranches branches() {
         return branches;
+    }
+
+    @Override
+    public QueueSchedule schedule() {
+        return new Schedule(calls, inbox);
     }
 
     @Override

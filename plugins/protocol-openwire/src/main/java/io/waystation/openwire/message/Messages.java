@@ -129,7 +129,7 @@ public final class Messages {
                     (long) markOf(source.kind() == Kind.QUEUE ? stored.location() : source)
                                     << Integer.SIZE
                             | markOf(stored.destination()));
-            setProperties(message, stored.properties());
+            setProperties(message, stored);
             return message;
         } catch (IOException e) {
             throw new ProtocolException(
@@ -251,8 +251,8 @@ public final class Messages {
         return properties;
     }
 
-    private static void setProperties(Message message, Map<String, @Nullable Object> stored)
-            throws IOException {
+    private static void setProperties(Message message, QueueMessage source) throws IOException {
+        Map<String, @Nullable Object> stored = source.properties();
         if (stored.isEmpty()) {
             return;
         }
@@ -264,6 +264,7 @@ public final class Messages {
             properties.putIfAbsent(
                     "originalExpiration", stored.getOrDefault(DEAD_LETTER_EXPIRATION, 0L));
         }
+        BrowsedJob.restore(source, message, properties);
         Object group = properties.remove(GROUP_ID);
         message.setGroupID(group == null ? null : group.toString());
         if (properties.get(GROUP_SEQUENCE) instanceof Integer sequence) {

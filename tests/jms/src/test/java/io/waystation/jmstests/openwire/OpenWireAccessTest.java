@@ -2,6 +2,10 @@ package io.waystation.jmstests.openwire;
 
 import static io.waystation.jmstests.openwire.ClassicMonitoringTest.ask;
 import static io.waystation.jmstests.openwire.ClassicMonitoringTest.sizes;
+import static io.waystation.jmstests.openwire.ClassicSchedulerTest.browse;
+import static io.waystation.jmstests.openwire.ClassicSchedulerTest.request;
+import static io.waystation.jmstests.openwire.ClassicSchedulerTest.schedule;
+import static io.waystation.jmstests.openwire.ClassicSchedulerTest.texts;
 import static io.waystation.system.server.NodeKind.WARM;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -97,6 +101,7 @@ class OpenWireAccessTest {
                         session.createConsumer(order.getJMSReplyTo()), "pooled", "new");
                 destroyAndUndelete(factory, api, session, orders);
                 monitorWithinRights(factory, api);
+                scheduleWithinRights(factory, api);
                 api.delete("/client-users/shop-user");
                 plugins.cluster()
                         .await(
@@ -136,6 +141,30 @@ class OpenWireAccessTest {
         api.post("/deleted/JMS_QUEUE/undelete", Map.of("name", "ORDERS"));
 
         OpenWireFixture.expect(shop.createConsumer(orders), "kept");
+    }
+
+    private static void scheduleWithinRights(ActiveMQConnectionFactory factory, ApiClient api)
+            throws Exception {
+        Map<String, String> rights =
+                Map.of("TIMER.OWN", "PUB|SUB", "TIMER.IN", "SUB", "TIMER.OUT", "PUB");
+        api.post(
+                "/client-users",
+                Map.of("accessKey", "timer-user", "secretKey", SECRET, "queues", rights));
+        try (Connection connection = factory.createConnection("timer-user", SECRET);
+                Connection boss = factory.createConnection("boss-user", SECRET)) {
+            connection.start();
+            boss.start();
+            Session session = connection.createSession();
+            Session other = boss.createSession();
+            for (String name : List.of("TIMER.IN", "TIMER.OUT", "TIMER.OWN")) {
+                schedule(other, other.createQueue(name), name, 3_600_000);
+            }
+            assertEquals(List.of("TIMER.OWN"), texts(browse(session, Map.of())));
+            String foreign = browse(other, Map.of()).getFirst().getStringProperty("scheduledJobId");
+            request(session, "REMOVE", Map.of("scheduledJobId", foreign));
+            request(session, "REMOVEALL", Map.of());
+            assertEquals(List.of("TIMER.IN", "TIMER.OUT"), texts(browse(other, Map.of())));
+        }
     }
 
     /** The user may only read ORDERS, and only write to OUT.MINE. */

@@ -112,6 +112,8 @@ public interface QueueConnection {
 
     QueueBranches branches();
 
+    QueueSchedule schedule();
+
     QueueConsumer consume(ConsumerRequest request, QueueConsumer.Listener listener);
 
     /**
