@@ -70,8 +70,7 @@ final class KnownDifferences {
                                         + " a time to live. AMQP consumers see the property, and"
                                         + " the original expiration.",
                                     "It keeps the timestamp, removes the property, and starts the"
-                                        + " time to live after the delay. There are no jobs; an"
-                                        + " operator manages scheduled messages in the console.")
+                                        + " time to live after the delay. Only a" + " [listed](#scheduled-messages) copy has a job id.")
                             .anywhere(
                                     KnownDifferences::isSchedulersTrace,
                                     Examples.roundTrip(Map.of(DELAY, 200L, "ttl", 3_600_000))));
