@@ -38,6 +38,7 @@ import io.waystation.management.messaging.browse.DeadLetters;
 import io.waystation.management.messaging.browse.MessageBrowser;
 import io.waystation.management.messaging.definitions.Definitions;
 import io.waystation.management.messaging.jms.JmsFeature;
+import io.waystation.management.messaging.onboarding.ClientAddresses;
 import io.waystation.management.messaging.onboarding.ExamplePrograms;
 import io.waystation.management.messaging.onboarding.Onboarding;
 import io.waystation.management.messaging.quarantine.QuarantineFeature;
@@ -110,7 +111,10 @@ public final class Features {
                     ManagementFeature.of(ConsumerGroups.class, ConsumerGroupsApi.class),
                     ManagementFeature.of(QueueHeads.class),
                     ManagementFeature.of(
-                            Onboarding.class, ExamplePrograms.class, ExternalNameServers.class),
+                            Onboarding.class,
+                            ExamplePrograms.class,
+                            ClientAddresses.class,
+                            ExternalNameServers.class),
                     ManagementFeature.of(Messages.class, MessagesApi.class),
                     ManagementFeature.of(MessageBrowser.class, BulkResend.class, DeadLetters.class),
                     ManagementFeature.of(Traces.class),

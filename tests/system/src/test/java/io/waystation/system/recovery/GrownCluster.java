@@ -75,7 +75,7 @@ final class GrownCluster implements AutoCloseable {
     }
 
     /** Starts a new standalone node on unused ports, without waiting for it. */
-    void install(String node) throws IOException {
+    void install(String node, String... moreSettings) throws IOException {
         int port = FreePorts.allocate(PORTS);
         firstPorts.put(node, port);
         Files.createDirectories(home(node).resolve("etc"));
@@ -88,7 +88,8 @@ final class GrownCluster implements AutoCloseable {
                 console.port = %d
                 broker.port = %d
                 """
-                        .formatted(port, port + 1, port + 2, port + 3, port + 6));
+                                .formatted(port, port + 1, port + 2, port + 3, port + 6)
+                        + String.join("\n", moreSettings));
         start(node);
     }
 

@@ -18,6 +18,7 @@ import com.vaadin.flow.router.QueryParameters;
 import com.vaadin.flow.router.Route;
 
 import io.waystation.management.ManagementException;
+import io.waystation.management.cluster.plugin.Plugins;
 import io.waystation.management.core.state.Setting;
 import io.waystation.management.lifecycle.setup.NodeChoice;
 import io.waystation.management.lifecycle.setup.NodeSetup;
@@ -56,12 +57,13 @@ public final class SetupWizardView extends ConsoleView {
     private final Pre changes = new Pre();
     private final Paragraph loopback = new Paragraph();
     private final SecurityProposal security = new SecurityProposal();
+    private final ProtocolChoice protocols = new ProtocolChoice();
     private final List<List<Component>> steps =
             List.of(
                     List.of(node.name, node.zone, displayName),
                     List.of(node.address, node.forwarded, node.joinToken),
                     List.of(strategy),
-                    List.of(changes, loopback, security));
+                    List.of(protocols, changes, loopback, security));
 
     private final H3 title = new H3();
     private final Paragraph help = new Paragraph();
@@ -131,6 +133,7 @@ public final class SetupWizardView extends ConsoleView {
         node.joinToken.setVisible(!createsCluster);
         strategy.setItems(createsCluster ? STRATEGIES.subList(1, STRATEGIES.size()) : STRATEGIES);
         strategy.setValue(loaded.strategy().equals("single") ? "sync" : defaultStrategy());
+        protocols.load(operator());
         show(0);
     }
 
@@ -159,6 +162,8 @@ public final class SetupWizardView extends ConsoleView {
                             && !choice().joins()
                             && changed.containsKey("cluster.nodes"));
             security.update(operator(), loaded, choice());
+            // A joining node runs the plugins of its cluster.
+            protocols.setVisible(!choice().joins() && operator().may(Plugins.INSTALL_PLUGIN));
         }
         step = target;
         title.setText(getTranslation("guide.step", step + 1, steps.size()));
@@ -226,10 +231,12 @@ public final class SetupWizardView extends ConsoleView {
     private void advance() {
         if (willWriteSettings()) {
             security.apply(operator());
+            protocols.apply(operator());
             operator().feature(NodeSetup.class).apply(choice());
             RestartScreen.restartNode(this, createsCluster ? AddNodeView.PATH : "welcome");
         } else if (step == steps.size() - 1) {
             security.apply(operator());
+            protocols.apply(operator());
             leave();
         } else {
             // A joining node inherits the cluster's strategy, so skip the strategy step.
@@ -253,6 +260,7 @@ public final class SetupWizardView extends ConsoleView {
             default -> {
                 changes.setVisible(false);
                 security.setVisible(false);
+                protocols.setVisible(false);
             }
         }
         next();

@@ -31,7 +31,8 @@ record InitialValues(Map<String, String> answers) {
                     FAILURE_DETECTION,
                     PUBLISHED_ADDRESS,
                     TRUSTED_PROXIES,
-                    PASSPHRASE);
+                    PASSPHRASE,
+                    ChosenProtocols.KEY);
 
     List<String> given() {
         return KEYS.stream().filter(answers::containsKey).toList();
@@ -62,6 +63,11 @@ record InitialValues(Map<String, String> answers) {
                             "/secrets/passphrase", Map.of("passphrase", value(PASSPHRASE)));
         }
         configure(administrator);
+        protocols().install(administrator);
+    }
+
+    ChosenProtocols protocols() {
+        return ChosenProtocols.of(value(ChosenProtocols.KEY));
     }
 
     void trustProxies(ApiClient administrator) {

@@ -114,6 +114,10 @@ record SetupAnswers(Map<String, String> values) {
         } else if (entry.key().equals(InitialValues.PASSPHRASE)
                 && !text.strip().matches(".{16,500}")) {
             problems.add(subject + " must have 16 to 500 characters");
+        } else if (entry.key().equals(ChosenProtocols.KEY)
+                && !ChosenProtocols.OFFERED.containsAll(ChosenProtocols.of(text).names())) {
+            problems.add(
+                    subject + " must list some of " + String.join(", ", ChosenProtocols.OFFERED));
         } else if (setting != null) {
             try {
                 return setting.parse(text).toString();

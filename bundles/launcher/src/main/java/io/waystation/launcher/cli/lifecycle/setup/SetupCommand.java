@@ -33,6 +33,8 @@ import java.util.concurrent.Callable;
                     + " broker.strategy to found a cluster or join.token to join one.",
             "With the first account, it can also apply client.accessKey, client.secretKey,"
                     + " cluster.failureDetectionMs, published.address and trusted.proxies.",
+            "client.protocols lists the clients that will connect besides RocketMQ's and"
+                    + " Waystation's own, and installs their plugins: openwire, amqp, stomp, http.",
             "For a node on a network, it enforces TLS and requires keys, which it writes to"
                 + " application.keys in the home. access.anonymous = true and tls.mode = disabled"
                 + " choose otherwise.",

@@ -187,6 +187,23 @@ final class UnattendedSetup {
                 isApplied
                         ? "Applied " + keys + "."
                         : "The cluster was set up before; " + keys + " were not used.");
+        if (isApplied && !values.protocols().names().isEmpty()) {
+            reportProtocols(values.protocols());
+        }
+    }
+
+    /** A container's failed set-up would keep all clients out, so there an alarm must suffice. */
+    private void reportProtocols(ChosenProtocols protocols) throws IOException {
+        try (ApiClient client = LocalApi.connect(home, timeout)) {
+            List<String> closed = protocols.report(client);
+            if (!closed.isEmpty() && !Files.exists(home.pendingSetup())) {
+                throw new StartException(
+                        "The node is set up, but not all ports for "
+                                + String.join(", ", closed)
+                                + " are open. Remove the cause, and check with 'waystation"
+                                + " status'");
+            }
+        }
     }
 
     /** Returns false if the account has changed since, because an operator has then taken over. */
