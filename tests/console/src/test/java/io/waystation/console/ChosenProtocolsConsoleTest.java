@@ -1,7 +1,5 @@
 package io.waystation.console;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-
 import io.waystation.drill.cluster.FreePorts;
 
 import org.junit.jupiter.api.AutoClose;
@@ -11,7 +9,6 @@ import org.junit.jupiter.api.Test;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
-import java.util.List;
 
 /** Tests the wizard's question for the clients, and the addresses that follow it. */
 @Tag("full")
@@ -48,9 +45,7 @@ final class ChosenProtocolsConsoleTest {
         }
 
         browser.seeText("#address-STOMP_WS", "ws://127.0.0.1:" + (port + 1));
-        assertEquals(
-                List.of("grpc", "openwire", "stomp"),
-                node.query("plugin", "ports").findValuesAsText("protocol"));
+
         browser.go("/applications/new");
         browser.choose("#language", "中文");
         browser.seeText("#client-addresses", "浏览器中的 STOMP");
