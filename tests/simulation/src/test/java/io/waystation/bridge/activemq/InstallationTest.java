@@ -24,7 +24,7 @@ import java.util.Map;
 
 /** Tests the reading of the files, the policies and the connectors. */
 final class InstallationTest {
-    private final Installation shop = Installation.read(Samples.shop(), List.of());
+    private final Installation shop = Samples.read(Samples.shop());
 
     @Test
     void reportsEachElementAtItsFirstLine() {
@@ -142,6 +142,29 @@ final class InstallationTest {
         assertEquals(List.of(), read.risks());
     }
 
+    @Test
+    void webSocketConnectorsBecomePortsOfStomp() {
+        Installation read =
+                Samples.broker(
+                        """
+                        <transportConnectors>
+                          <transportConnector uri="stomp://0.0.0.0:61613"/>
+                          <transportConnector uri="ws://0.0.0.0:61614"/>
+                          <transportConnector uri="wss://0.0.0.0:61619"/>
+                        </transportConnectors>
+                        """);
+        assertEquals(List.of("protocol-stomp"), read.plugins());
+        assertEquals(
+                List.of(
+                        "2 TAKEN_OVER",
+                        "3 DIFFERENT ACTIVEMQ_WEBSOCKET",
+                        "3 DIFFERENT ACTIVEMQ_PORT",
+                        "4 DIFFERENT ACTIVEMQ_WEBSOCKET",
+                        "4 DIFFERENT ACTIVEMQ_PORT"),
+                Samples.summary(read).stream().filter(row -> !row.startsWith("1 ")).toList());
+        assertTrue(read.items().toString().contains("add stomp@61613,stomp@61614,stomp@61619 to"));
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"tcp://127.0.0.1:61616", "amqp+ssl://0.0.0.0:5671?needClientAuth=true"})
     void aConnectorThatAdmitsFewerClientsIsARisk(String uri) {
@@ -158,7 +181,7 @@ final class InstallationTest {
         Map<String, byte[]> files = Samples.shop("activemq.xml", "UTF-8", encoding);
         String text = new String(files.get("activemq.xml"), StandardCharsets.UTF_8);
         files.put("activemq.xml", text.replace("\n", "\r\n").getBytes(Charset.forName(encoding)));
-        assertEquals(shop, Installation.read(files, List.of()));
+        assertEquals(shop, Samples.read(files));
     }
 
     @Test
