@@ -11,6 +11,8 @@ import io.waystation.client.Producer;
 import io.waystation.client.ProducerOptions;
 import io.waystation.client.Waystation;
 import io.waystation.jms.WaystationConnectionFactory;
+import io.waystation.system.server.CommandLine;
+import io.waystation.system.server.CommandLine.Outcome;
 import io.waystation.wire.body.MessageQueue;
 
 import org.junit.jupiter.api.AutoClose;
@@ -21,6 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
@@ -43,7 +46,7 @@ final class MessageWorkConsoleTest {
     @ValueSource(strings = {"en-US", "zh-CN"})
     @CarriesOut(view = "JMS topic", value = "MOVE_JMS_MESSAGES")
     @CarriesOut(view = "JMS queue", value = "PURGE_JMS_MESSAGES")
-    void queuesAndTopicsAreSafeToWorkWith(String tag, TestInfo test) {
+    void queuesAndTopicsAreSafeToWorkWith(String tag, TestInfo test) throws Exception {
         Browser.assumeInstalled();
         language = tag;
         node = ConsoleNode.start();
@@ -115,8 +118,20 @@ final class MessageWorkConsoleTest {
                         .asInt());
     }
 
-    private void cancelScheduled(JMSContext jms) {
-        node.run("jms", "put-route", "audit", "copy", "queue://REMINDERS", "queue://AUDIT");
+    private void cancelScheduled(JMSContext jms) throws Exception {
+        Outcome routed =
+                CommandLine.run(
+                        Map.of("WAYSTATION_PASSWORD", ConsoleNode.PASSWORD),
+                        "",
+                        "jms",
+                        "put-route",
+                        "audit",
+                        "copy",
+                        "queue://REMINDERS",
+                        "queue://AUDIT",
+                        "--console=" + node.url(),
+                        "--user=" + ConsoleNode.ADMINISTRATOR);
+        assertEquals(0, routed.code(), routed::toString);
         for (int hours = 4; hours > 0; hours--) {
             jms.createProducer()
                     .setDeliveryDelay(TimeUnit.HOURS.toMillis(hours))

@@ -70,7 +70,8 @@ final class KnownDifferences {
                                         + " a time to live. AMQP consumers see the property, and"
                                         + " the original expiration.",
                                     "It keeps the timestamp, removes the property, and starts the"
-                                        + " time to live after the delay. Only a" + " [listed](#scheduled-messages) copy has a job id.")
+                                            + " time to live after the delay. Only a"
+                                            + " [listed](#scheduled-messages) copy has a job id.")
                             .anywhere(
                                     KnownDifferences::isSchedulersTrace,
                                     Examples.roundTrip(Map.of(DELAY, 200L, "ttl", 3_600_000))));
@@ -240,8 +241,8 @@ final class KnownDifferences {
                                             "/topic/ActiveMQ.Advisory.Expired.Queue.%s", Map.of())),
                     refusal(
                                     ANY,
-                                    "A send to a scheduler or statistics destination, except"
-                                        + " OpenWire's"
+                                    "A send to a management destination, except OpenWire's"
+                                        + " [scheduler](#scheduled-messages) and"
                                         + " [statistics](monitor-activemq.md#statistics-destinations)"
                                         + " of destinations and the broker",
                                     "Use the [console](jms-broker.md).")

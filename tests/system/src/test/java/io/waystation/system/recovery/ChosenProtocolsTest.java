@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.waystation.drill.cluster.FreePorts;
+import io.waystation.system.server.CommandLine;
 import io.waystation.system.server.CommandLine.Outcome;
 
 import org.awaitility.Awaitility;
@@ -94,8 +95,9 @@ final class ChosenProtocolsTest {
         return cluster.attempt("n1", "setup", "--file=" + answers, TIMEOUT);
     }
 
-    private Map<String, String> status(String node) {
-        return cluster.run(node, "status")
+    private Map<String, String> status(String node) throws Exception {
+        return CommandLine.run("", "status", "--home=" + cluster.home(node))
+                .out()
                 .lines()
                 .map(line -> line.split(" +", 2))
                 .collect(Collectors.toMap(pair -> pair[0], pair -> pair[1]));
