@@ -5,7 +5,6 @@ import io.waystation.controller.KeyValues;
 
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -28,10 +27,6 @@ public record BridgeOutline(
             new StoredDocument<>(DocumentType.BRIDGES, Stored.class);
     private static final Pattern STATE_QUEUE = Pattern.compile("waystation\\.([\\w-]+)\\.state");
 
-    private static final Pattern OWN_QUEUE =
-            Pattern.compile("waystation\\.(?:[\\w-]+\\.(?:state|echoes|jobs)|replies\\.\\w+)");
-    private static final Pattern ASIDE_QUEUE = Pattern.compile("(waystation\\.[\\w-]+\\.)aside");
-
     record Stored(List<BridgeOutline> bridges) {}
 
     /** Returns the bridges of this site; none while this node cannot decrypt them. */
@@ -42,17 +37,6 @@ public record BridgeOutline(
     /** Returns whether this site has begun to merge its bridges with those of the other site. */
     public static boolean areMirrored(KeyValues documents) {
         return documents.values().containsKey(DocumentType.KEY_VERSIONS.key() + SECTION);
-    }
-
-    /**
-     * Returns whether a queue belongs to a bridge. An aside queue that has outlived its bridge does
-     * not, because only the list of queues still leads to its messages.
-     */
-    public static boolean isOwnQueue(String queue, Set<String> allQueues) {
-        Matcher aside = ASIDE_QUEUE.matcher(queue);
-        return aside.matches()
-                ? allQueues.contains(aside.group(1) + "state")
-                : OWN_QUEUE.matcher(queue).matches();
     }
 
     /** Returns the name of the bridge that keeps its state in a queue. */

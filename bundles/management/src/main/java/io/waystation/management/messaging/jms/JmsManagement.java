@@ -19,10 +19,10 @@ import io.waystation.management.Rejection;
 import io.waystation.management.Resource;
 import io.waystation.management.Role;
 import io.waystation.management.core.connect.Cluster;
-import io.waystation.management.core.state.BridgeOutline;
 import io.waystation.management.monitoring.metrics.JmsSample;
 import io.waystation.management.monitoring.metrics.JmsSamples;
 import io.waystation.management.monitoring.metrics.VisibleSample;
+import io.waystation.wire.jms.BridgeQueues;
 import io.waystation.wire.jms.JmsAddress;
 import io.waystation.wire.jms.JmsCommand;
 import io.waystation.wire.jms.JmsField;
@@ -97,7 +97,7 @@ public final class JmsManagement {
         return all.stream()
                 .filter(each ->
                         each.kind() != DestinationKind.QUEUE
-                                || !BridgeOutline.isOwnQueue(each.name(), names))
+                                || !BridgeQueues.contains(each.name(), names::contains))
                 .sorted(Comparator.comparing(JmsDestination::name))
                 .toList();
     }
