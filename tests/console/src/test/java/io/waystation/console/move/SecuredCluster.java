@@ -2,6 +2,7 @@ package io.waystation.console.move;
 
 import static io.waystation.system.server.NodeKind.PROCESS;
 
+import io.waystation.apiclient.ApiClient;
 import io.waystation.drill.cluster.FreePorts;
 import io.waystation.system.drill.TestCluster;
 
@@ -38,6 +39,10 @@ final class SecuredCluster implements AutoCloseable {
                     StandardOpenOption.APPEND);
         }
         nodes.start().setUpAdministrator();
+        try (ApiClient api = nodes.administrator()) {
+            // A browser's start must not cause a failover, after which an outbound bridge repeats.
+            api.configure(Map.of("cluster.failureDetectionMs", "10000"));
+        }
         authority =
                 Files.writeString(directory.resolve("ca.pem"), nodes.command("n1", "tls", "ca"));
     }
