@@ -10,12 +10,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.waystation.apiclient.ApiClient;
+import io.waystation.drill.cluster.FreePorts;
 import io.waystation.system.drill.HeadlessBrowser;
 import io.waystation.system.drill.QueuePlugins;
 import io.waystation.system.drill.StompPage;
 import io.waystation.system.drill.TestCluster;
 import io.waystation.system.server.CommandLine;
 import io.waystation.system.server.Locations;
+import io.waystation.system.server.NginxProcess;
 
 import jakarta.jms.BytesMessage;
 import jakarta.jms.Connection;
@@ -31,6 +33,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -39,6 +42,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -156,14 +160,16 @@ class WebSocketTest {
     void aPagesPostStoresNothing() throws IOException {
         try (StompPage page = new StompPage();
                 StompClient client = StompClient.connect(plugins.port("stomp"), "1.2")) {
+            client.confirm("SUBSCRIBE", "", "id:s", "destination:" + queue);
             page.run(
                     "return fetch(arguments[0], {method: 'POST', mode: 'no-cors', body:"
                             + " arguments[1]}).then(_ => 0)",
                     url("http", "stomp"),
-                    "\0\nCONNECT\n\n\0SEND\ndestination:" + queue + "\n\nsmuggled\0");
+                    "CONNECT\n\n\0SEND\ndestination:" + queue + "\n\nsmuggled\0");
 
-            client.send(queue, "first");
-            client.write("SUBSCRIBE", "", "id:s", "destination:" + queue);
+            // A new connection needs all the steps that the request's frames would have needed.
+            page.connect(List.of(url("ws", "stomp")), USER, KEY);
+            page.send(queue, "first", Map.of());
             client.expectMessage("first");
         }
     }
@@ -263,6 +269,31 @@ class WebSocketTest {
                 client.send(queue, "through a proxy");
                 assertTrue(api.get("/connections").toString().contains("192.0.2.7:4000"));
             }
+        }
+    }
+
+    @Test
+    void theManualsNginxPassesAPageWithItsOrigin(@TempDir Path directory) throws Exception {
+        NginxProcess.assumeInstalled();
+        int port = FreePorts.allocate(1);
+        String manual = Files.readString(Locations.root().resolve("docs/tasks/reverse-proxy.md"));
+        String[] blocks = manual.split("```nginx\n", -1);
+        String servers =
+                blocks[1].substring(0, blocks[1].indexOf("server {"))
+                        + "server { listen 127.0.0.1:%d; %s }"
+                                .formatted(port, blocks[2].split("```", -1)[0])
+                                .replace(":61613", ":" + plugins.port("stomp"));
+        List<String> url = List.of("ws://127.0.0.1:" + port + "/stomp");
+        try (var _ = new NginxProcess(directory, servers);
+                StompPage page = new StompPage()) {
+            page.connect(url, Map.of(), Map.of("reconnectDelay", 0));
+            await().until(() -> page.connections() + page.closeCodes().size() > 0);
+            assertTrue(page.errors().toString().contains("Origin"));
+
+            page.connect(url, USER, KEY);
+            page.subscribe(queue);
+            page.send(queue, "through nginx", Map.of());
+            await().until(() -> page.bodies().equals(List.of("through nginx")));
         }
     }
 
