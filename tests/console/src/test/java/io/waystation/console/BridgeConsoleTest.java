@@ -66,7 +66,8 @@ final class BridgeConsoleTest {
             theirs.createProducer()
                     .send(theirs.createQueue(QUEUE), new File("not allowed"))
                     .send(theirs.createQueue(QUEUE), "backlog");
-            createBridge("orders", "From the remote broker to Waystation");
+            createBridge("orders", "From the remote broker to Waystation", ">");
+            browser.seeText("#bridge-queues", QUEUE);
             try (var consumer = ours.createConsumer(ours.createQueue(QUEUE))) {
                 assertEquals("backlog", consumer.receiveBody(String.class, TIMEOUT_MS));
                 browser.picture("bridges");
@@ -77,7 +78,7 @@ final class BridgeConsoleTest {
             browser.rowAction("#bridges", "orders", "bridge-pause");
             browser.seeText("#bridges", "Paused");
             ours.createProducer().send(ours.createQueue(QUEUE), "returned");
-            createBridge("back", "From Waystation to the remote broker");
+            createBridge("back", "From Waystation to the remote broker", ">");
             var returned = theirs.createConsumer(theirs.createQueue(QUEUE)).receive(TIMEOUT_MS);
             assertEquals("returned", ((jakarta.jms.TextMessage) returned).getText());
         }
@@ -91,8 +92,8 @@ final class BridgeConsoleTest {
         browser.choose("#language", "English");
         browser.seeText("#bridge-problems", "Check that it runs");
 
-        delete("#bridges", "back");
         delete("#bridges", "orders");
+        delete("#bridges", "back");
         delete("#remote-brokers", "legacy");
         assertEquals(0, node.run("bridge", "broker", "list").size());
         browser.go("/plugins");
@@ -133,11 +134,11 @@ final class BridgeConsoleTest {
         submit();
     }
 
-    private void createBridge(String name, String direction) {
+    private void createBridge(String name, String direction, String destination) {
         browser.click("#bridge-create");
         browser.type("#name", name);
         browser.choose("#direction", direction);
-        browser.type("#destination", QUEUE);
+        browser.type("#destination", destination);
         submit();
         browser.seeText("#bridges", "Running");
     }

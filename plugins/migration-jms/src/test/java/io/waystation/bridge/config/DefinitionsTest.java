@@ -13,6 +13,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 
 import io.waystation.management.ManagementException;
 import io.waystation.management.messaging.jms.DestinationKind;
+import io.waystation.wire.jms.JmsAddress;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
@@ -32,6 +33,24 @@ final class DefinitionsTest {
                     "com.example",
                     Map.of("a.jar", "00"));
     private static final Definitions ONE_BROKER = Definitions.NONE.with(OLD);
+
+    @Test
+    void patternsMayNeitherOverlapNorCircle() {
+        Definitions orders = ONE_BROKER.with(bridge("in", INBOUND, QUEUE, "A.>", "A.>"));
+        assertRefused(
+                "BRIDGE_SAME_SOURCE", () -> orders.with(bridge("b", INBOUND, QUEUE, "*.B", "*.B")));
+        assertRefused("BRIDGE_LOOP", () -> orders.with(bridge("b", OUTBOUND, QUEUE, "A.B", "A.B")));
+        assertEquals(2, orders.with(bridge("b", OUTBOUND, QUEUE, "B.*", "B.*")).bridges().size());
+        for (String name : List.of("A*", "A.>.B", "A.>>", "A.#", "waystation.>")) {
+            assertRefused(
+                    "BRIDGE_DESTINATION",
+                    () -> ONE_BROKER.with(bridge("a", INBOUND, QUEUE, name, name)));
+        }
+        assertRefused(
+                "BRIDGE_DESTINATION", () -> ONE_BROKER.with(bridge("a", INBOUND, TOPIC, ">", ">")));
+        Bridge all = bridge("all", OUTBOUND, QUEUE, ">", ">");
+        assertFalse(all.covers(JmsAddress.queue(all.asideQueue())));
+    }
 
     @Test
     void keepsTheFormatOfFeatureLevel4() throws Exception {

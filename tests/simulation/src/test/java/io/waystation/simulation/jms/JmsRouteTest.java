@@ -19,7 +19,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.waystation.broker.jms.request.Caller;
 import io.waystation.broker.jms.store.Table;
+import io.waystation.internal.access.ClientRights;
+import io.waystation.internal.access.Permission;
+import io.waystation.internal.access.Permissions;
 import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.wire.WireException;
 import io.waystation.wire.jms.FullDestination;
@@ -87,6 +91,50 @@ final class JmsRouteTest {
         node.crash();
         client.send(numbered(IN, 0));
         assertEquals(List.of("m0"), consume(IN));
+        node.assertEmpty();
+    }
+
+    @Test
+    void onlyAnAdministratorCanSayWhatAnotherBrokerHasDone() {
+        client.putRoute("audit copy queue://IN queue://A,queue://B");
+        JmsFields pastTheRoute =
+                new JmsFields()
+                        .with(JmsField.MESSAGES, List.of(message(IN, "bridged").encode()))
+                        .with(
+                                JmsField.COPIED_TO,
+                                List.of(new JmsFields().with(JmsField.DESTINATION, A)));
+        JmsFields deadLetter =
+                message(IN, "dead")
+                        .with(JmsField.DEAD_LETTER, true)
+                        .with(
+                                PROPERTIES,
+                                Map.of(
+                                        "JMS_WaystationOrigin",
+                                        "A",
+                                        "JMS_WaystationOriginKind",
+                                        "queue"));
+        Permissions all = new Permissions(Map.of("IN", Permission.PUB));
+        ModelClient user =
+                node.connect(new Caller(new ClientRights("shop", "secret", false, all, all)));
+        JmsFields copy = message(IN, "copy").with(JmsField.COPY_OF, A);
+        for (Runnable send :
+                List.<Runnable>of(
+                        () -> user.call(JmsOperation.SEND, pastTheRoute),
+                        () -> user.send(deadLetter),
+                        () -> user.send(copy))) {
+            String refusal = assertThrows(WireException.class, send::run).getMessage();
+            assertTrue(refusal.contains("not an administrator"), refusal);
+        }
+
+        client.call(JmsOperation.SEND, pastTheRoute);
+        client.send(deadLetter);
+        node.crash();
+        assertEquals(
+                1,
+                client.transfer(JmsCommand.RETRY, new JmsFields().with(JmsField.DESTINATION, IN)));
+        assertEquals(List.of("bridged"), consume(IN));
+        assertEquals(List.of("dead"), consume(A));
+        assertEquals(List.of("bridged"), consume(B));
         node.assertEmpty();
     }
 
@@ -325,6 +373,53 @@ final class JmsRouteTest {
         node.advanceTime(11_000);
         assertEquals(List.of("m"), consume(A));
         node.assertEmpty();
+    }
+
+    @Test
+    void aScheduledMessageOfAQueueReachesTheLaterSubscribersOfItsTargets() {
+        client.putRoute("r copy queue://IN queue://A,topic://T");
+        long early = client.open(topic("T"));
+        client.send(dueLater(IN));
+        long late = client.open(topic("T"));
+        node.crash();
+        assertEquals(List.of(), client.consume(early));
+
+        node.advanceTime(11_000);
+
+        Stream.of(early, late).forEach(each -> assertEquals(List.of("m"), client.consume(each)));
+        Stream.of(IN, A).forEach(each -> assertEquals(List.of("m"), consume(each)));
+        node.assertEmpty();
+    }
+
+    @Test
+    void aScheduledMessageArrivesOnceWhereTwoPathsMerge() {
+        client.putRoute("r forward queue://IN queue://A,topic://T");
+        client.putRoute("back copy topic://T queue://A");
+        client.putRoute("both forward queue://B topic://U.1,topic://U.2");
+        long subscriber = client.open(vendor(topic("U.*")));
+        client.send(dueLater(IN), dueLater(B));
+
+        node.advanceTime(11_000);
+
+        assertEquals(List.of("m"), consume(A));
+        assertEquals(List.of("m"), client.consume(subscriber));
+    }
+
+    private JmsFields dueLater(JmsAddress destination) {
+        return message(destination, "m")
+                .with(JmsField.DELIVERY_TIME, node.clock.wallMs() + 10_000)
+                .with(JmsField.ROUTE_WHEN_DUE, true);
+    }
+
+    @Test
+    void noRouteAppliesToATemporaryDestination() {
+        JmsAddress replies = new JmsAddress(JmsAddress.Kind.TEMPORARY_QUEUE, "replies");
+        client.putRoute("r forward queue://> topic://T");
+        client.call(JmsOperation.CREATE_DESTINATION, fields(DESTINATION, replies));
+
+        client.send(message(replies, "private"));
+
+        assertEquals(List.of("private"), consume(replies));
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.waystation.broker.jms.session;
 
 import io.waystation.broker.group.alarm.ExpiredArrivals;
 import io.waystation.broker.group.alarm.IgnoredProperties;
+import io.waystation.broker.jms.queue.DeadLetter;
 import io.waystation.broker.jms.queue.DeletedDestinations;
 import io.waystation.broker.jms.queue.Destination;
 import io.waystation.broker.jms.queue.DestinationStorage;
@@ -11,6 +12,7 @@ import io.waystation.broker.jms.queue.QueuedMessage;
 import io.waystation.broker.jms.queue.Subscription;
 import io.waystation.broker.jms.queue.SubscriptionSpec;
 import io.waystation.broker.jms.request.Caller;
+import io.waystation.broker.jms.session.Recipients.Handover;
 import io.waystation.internal.access.Permission;
 import io.waystation.spi.alarm.ReplicaAlarms;
 import io.waystation.wire.WireException;
@@ -28,8 +30,10 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.LongConsumer;
 
 /**
@@ -51,7 +55,7 @@ final class Publisher {
     /**
      * A validated message and the subscriptions that accept it.
      *
-     * @param expected the present subscribers, if the only target is the topic's schedule. They
+     * @param expected the present subscribers behind the topics' schedules among the targets. They
      *     must have room too, or scheduled messages would void their limits
      */
     private record Plan(
@@ -59,7 +63,8 @@ final class Publisher {
             int bytes,
             Destination destination,
             List<Subscription> targets,
-            List<Subscription> expected) {
+            List<Subscription> expected,
+            @Nullable DeadLetter deadLetter) {
         /** Returns whether the message is for a destination whose subscriptions do not count it. */
         boolean passesThrough() {
             if (destination.address().isTemporary()) {
@@ -164,8 +169,14 @@ final class Publisher {
         List<Plan> plans = new ArrayList<>(messages.size());
         Map<Long, Integer> usesOfUploads = new HashMap<>();
         long weight = 0;
+        Handover common = Handover.of(request, caller);
         for (int i = 0; i < messages.size(); i++) {
             JmsFields envelope = JmsFields.decode(messages.get(i));
+            Handover handover = common;
+            if (Handover.isIn(envelope)) {
+                handover = common.takeFrom(envelope, caller, store.catalog().gate());
+                messages.set(i, envelope.encode());
+            }
             if (caller.rights() != null) {
                 messages.set(i, withUser(envelope, caller.user()).encode());
             }
@@ -175,9 +186,10 @@ final class Publisher {
             }
             byte[] encoded = messages.get(i);
             validate(envelope, encoded);
-            int bytes = encoded.length + uploadedBytes(sender, envelope, usesOfUploads);
+            int bytes = encoded.length + Uploads.bytesOf(sender, envelope, usesOfUploads);
             caller.require(Permission.PUB, envelope.get(JmsField.DESTINATION));
-            Plan plan = plan(envelope, bytes, sender.origin.number, sender.origin.clientId);
+            Plan plan =
+                    plan(envelope, bytes, sender.origin.number, sender.origin.clientId, handover);
             if (plans.isEmpty() || plans.getLast().destination != plan.destination) {
                 plan.destination.producers().record(sender.asProducer(), store.clock().wallMs());
             }
@@ -230,7 +242,8 @@ final class Publisher {
                         envelope,
                         encoded.length + chunkedBytes,
                         Destination.NO_OWNER,
-                        SubscriptionSpec.BRIDGE_CLIENT_ID);
+                        SubscriptionSpec.BRIDGE_CLIENT_ID,
+                        Handover.NONE);
         if (plan.targets.size() > COPIES_MAX
                 || !plan.targets.stream()
                         .allMatch(target ->
@@ -266,7 +279,7 @@ final class Publisher {
         byte[] encoded = envelope.with(JmsField.PURGED_UNTIL, null).encode();
         Plan live = planWithoutSender(encoded);
         List<Subscription> keepers = deleted.keepersOfRepublished(live.targets, untilMs);
-        Plan kept = new Plan(live.envelope, live.bytes, live.destination, keepers, List.of());
+        Plan kept = new Plan(live.envelope, live.bytes, live.destination, keepers, List.of(), null);
         fanOut.commit(List.of(write(kept, encoded, chunks)));
     }
 
@@ -274,7 +287,7 @@ final class Publisher {
         store.payloads().requireRoom(encoded.length);
         JmsFields envelope = validate(JmsFields.decode(encoded), encoded);
         int bytes = encoded.length + envelope.get(JmsField.BODY_LENGTH, 0);
-        return plan(envelope, bytes, Destination.NO_OWNER, "");
+        return plan(envelope, bytes, Destination.NO_OWNER, "", Handover.NONE);
     }
 
     /** The name comes first, because a STOMP client takes the first of similar headers. */
@@ -306,35 +319,29 @@ final class Publisher {
         return envelope;
     }
 
-    private static int uploadedBytes(
-            ClientConnection sender, JmsFields envelope, Map<Long, Integer> uses) {
-        if (!envelope.has(JmsField.UPLOAD) && !envelope.has(JmsField.BODY_LENGTH)) {
-            return 0;
-        }
-        long number = envelope.get(JmsField.UPLOAD);
-        Uploads.Upload upload = sender.uploads.get(number);
-        if (upload == null || upload.bytes != envelope.get(JmsField.BODY_LENGTH)) {
-            throw JmsError.ILLEGAL_STATE.exception(
-                    "The body of a large message is incomplete; send the message again");
-        }
-        uses.merge(number, 1, Integer::sum);
-        return upload.bytes;
-    }
-
-    private Plan plan(JmsFields envelope, int bytes, long connection, String clientId) {
+    private Plan plan(
+            JmsFields envelope, int bytes, long connection, String clientId, Handover handover) {
         JmsAddress address = envelope.get(JmsField.DESTINATION);
         JmsAddress queue = ReplyAliases.queueOf(address);
         Destination destination =
                 queue == null ? store.catalog().use(address) : store.catalog().get(queue);
         List<Subscription> targets =
-                Recipients.of(store.catalog(), destination, envelope, connection, clientId);
-        boolean waits =
-                envelope.is(JmsField.ROUTE_WHEN_DUE)
-                        && !destination.address().isQueue()
-                        && store.catalog().gate().isOpenForLevel7();
-        return waits
-                ? new Plan(envelope, bytes, destination, List.of(scheduleOf(destination)), targets)
-                : new Plan(envelope, bytes, destination, targets, List.of());
+                Recipients.of(
+                        store.catalog(), destination, envelope, connection, clientId, handover);
+        Recipients.Deferral deferral =
+                envelope.is(JmsField.ROUTE_WHEN_DUE) && store.catalog().gate().isOpenForLevel7()
+                        ? Recipients.untilDue(
+                                store.catalog(), destination, envelope, connection, clientId)
+                        : null;
+        if (deferral == null) {
+            return new Plan(
+                    envelope, bytes, destination, targets, List.of(), handover.deadLetter());
+        }
+        List<Subscription> holders = new ArrayList<>(deferral.queues());
+        deferral.topics().forEach(topic -> holders.add(scheduleOf(topic)));
+        Set<Subscription> expected = new LinkedHashSet<>(targets);
+        deferral.queues().forEach(expected::remove);
+        return new Plan(envelope, bytes, destination, holders, List.copyOf(expected), null);
     }
 
     private Subscription scheduleOf(Destination topic) {
@@ -352,14 +359,15 @@ final class Publisher {
                         topic,
                         envelope,
                         envelope.get(JmsField.SENDER, Destination.NO_OWNER),
-                        envelope.get(JmsField.CLIENT_ID, ""));
+                        envelope.get(JmsField.CLIENT_ID, ""),
+                        Handover.NONE);
         store.payloads().retain(message.payload(), targets.size());
         List<RoutedMessage> parts = new ArrayList<>(1);
         for (int from = 0; from == 0 || from < targets.size(); from += COPIES_MAX) {
             var part = targets.subList(from, Math.min(targets.size(), from + COPIES_MAX));
             parts.add(
                     reserve(
-                            new Plan(envelope, message.bytes(), topic, part, List.of()),
+                            new Plan(envelope, message.bytes(), topic, part, List.of(), null),
                             message,
                             0));
         }
@@ -455,8 +463,8 @@ final class Publisher {
                         envelope.get(JmsField.EXPIRATION, 0L),
                         0,
                         MessageGroups.of(envelope),
-                        0,
-                        null,
+                        plan.deadLetter == null ? 0 : DeadLetter.OTHER_BROKER,
+                        plan.deadLetter,
                         store.index().keysOf(envelope));
         return reserve(plan, message, envelope.get(JmsField.DELIVERY_TIME, 0L));
     }
