@@ -232,7 +232,7 @@ final class JobMover {
                 .with(JmsField.TYPE, null)
                 .with(JmsField.NON_PERSISTENT, false)
                 .with(JmsField.DELIVERY_TIME, dueMs)
-                .with(JmsField.ROUTE_WHEN_DUE, local.isQueue() ? null : true)
+                .with(JmsField.ROUTE_WHEN_DUE, true)
                 .with(
                         JmsField.REPLY_TO,
                         replyTo == null ? null : transfer.returnAddresses.aliasOf(replyTo));

@@ -30,8 +30,10 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.LongConsumer;
 
 /**
@@ -53,7 +55,7 @@ final class Publisher {
     /**
      * A validated message and the subscriptions that accept it.
      *
-     * @param expected the present subscribers, if the only target is the topic's schedule. They
+     * @param expected the present subscribers behind the topics' schedules among the targets. They
      *     must have room too, or scheduled messages would void their limits
      */
     private record Plan(
@@ -184,7 +186,7 @@ final class Publisher {
             }
             byte[] encoded = messages.get(i);
             validate(envelope, encoded);
-            int bytes = encoded.length + uploadedBytes(sender, envelope, usesOfUploads);
+            int bytes = encoded.length + Uploads.bytesOf(sender, envelope, usesOfUploads);
             caller.require(Permission.PUB, envelope.get(JmsField.DESTINATION));
             Plan plan =
                     plan(envelope, bytes, sender.origin.number, sender.origin.clientId, handover);
@@ -317,21 +319,6 @@ final class Publisher {
         return envelope;
     }
 
-    private static int uploadedBytes(
-            ClientConnection sender, JmsFields envelope, Map<Long, Integer> uses) {
-        if (!envelope.has(JmsField.UPLOAD) && !envelope.has(JmsField.BODY_LENGTH)) {
-            return 0;
-        }
-        long number = envelope.get(JmsField.UPLOAD);
-        Uploads.Upload upload = sender.uploads.get(number);
-        if (upload == null || upload.bytes != envelope.get(JmsField.BODY_LENGTH)) {
-            throw JmsError.ILLEGAL_STATE.exception(
-                    "The body of a large message is incomplete; send the message again");
-        }
-        uses.merge(number, 1, Integer::sum);
-        return upload.bytes;
-    }
-
     private Plan plan(
             JmsFields envelope, int bytes, long connection, String clientId, Handover handover) {
         JmsAddress address = envelope.get(JmsField.DESTINATION);
@@ -341,19 +328,20 @@ final class Publisher {
         List<Subscription> targets =
                 Recipients.of(
                         store.catalog(), destination, envelope, connection, clientId, handover);
-        boolean waits =
-                envelope.is(JmsField.ROUTE_WHEN_DUE)
-                        && !destination.address().isQueue()
-                        && store.catalog().gate().isOpenForLevel7();
-        return waits
-                ? new Plan(
-                        envelope,
-                        bytes,
-                        destination,
-                        List.of(scheduleOf(destination)),
-                        targets,
-                        null)
-                : new Plan(envelope, bytes, destination, targets, List.of(), handover.deadLetter());
+        Recipients.Deferral deferral =
+                envelope.is(JmsField.ROUTE_WHEN_DUE) && store.catalog().gate().isOpenForLevel7()
+                        ? Recipients.untilDue(
+                                store.catalog(), destination, envelope, connection, clientId)
+                        : null;
+        if (deferral == null) {
+            return new Plan(
+                    envelope, bytes, destination, targets, List.of(), handover.deadLetter());
+        }
+        List<Subscription> holders = new ArrayList<>(deferral.queues());
+        deferral.topics().forEach(topic -> holders.add(scheduleOf(topic)));
+        Set<Subscription> expected = new LinkedHashSet<>(targets);
+        deferral.queues().forEach(expected::remove);
+        return new Plan(envelope, bytes, destination, holders, List.copyOf(expected), null);
     }
 
     private Subscription scheduleOf(Destination topic) {

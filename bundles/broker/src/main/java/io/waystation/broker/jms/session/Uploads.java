@@ -20,6 +20,7 @@ import io.waystation.wire.jms.JmsProtocol;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
 /**
  * Tracks the uploaded body chunks of large messages until the client sends the message's envelope.
@@ -125,5 +126,20 @@ final class Uploads {
 
     void discard(ClientConnection connection, long number) {
         take(connection, number).forEach(payloads::release);
+    }
+
+    /** Returns the size of the uploaded body that an envelope names, and counts that use. */
+    static int bytesOf(ClientConnection sender, JmsFields envelope, Map<Long, Integer> uses) {
+        if (!envelope.has(JmsField.UPLOAD) && !envelope.has(JmsField.BODY_LENGTH)) {
+            return 0;
+        }
+        long number = envelope.get(JmsField.UPLOAD);
+        Upload upload = sender.uploads.get(number);
+        if (upload == null || upload.bytes != envelope.get(JmsField.BODY_LENGTH)) {
+            throw JmsError.ILLEGAL_STATE.exception(
+                    "The body of a large message is incomplete; send the message again");
+        }
+        uses.merge(number, 1, Integer::sum);
+        return upload.bytes;
     }
 }
