@@ -1,5 +1,6 @@
 package io.waystation.bridge.activemq;
 
+import io.waystation.bridge.vendor.Classic;
 import io.waystation.management.ClientErrors;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
@@ -156,7 +157,7 @@ final class VirtualDestinations {
                 bySelector.forEach((selector, targets) -> {
                     MessageRoute route =
                             MessageRoute.parse(
-                                    freeName(source, all),
+                                    freeName(source, element, all),
                                     source.toString(),
                                     targets,
                                     mode,
@@ -186,10 +187,18 @@ final class VirtualDestinations {
                 differences);
     }
 
-    /** The prefix keeps an import from replacing the routes that an operator has named. */
-    private static String freeName(Target source, List<MessageRoute> taken) {
+    /**
+     * The prefix keeps an import from replacing the routes that an operator has named. Bridges
+     * learn from the name which copies ActiveMQ makes itself.
+     */
+    private static String freeName(Target source, Element element, List<MessageRoute> taken) {
         Set<String> names = taken.stream().map(MessageRoute::name).collect(Collectors.toSet());
-        String base = "activemq." + source.names();
+        boolean isSelectorAware =
+                element.name.equals("virtualTopic") && element.flag("selectorAware", false);
+        String base =
+                Classic.ROUTE_PREFIX
+                        + source.names()
+                        + (isSelectorAware ? Classic.SELECTOR_AWARE : "");
         String name = base;
         for (int number = 2; names.contains(name); number++) {
             name = base + "-" + number;

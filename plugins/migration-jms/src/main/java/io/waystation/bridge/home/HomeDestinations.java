@@ -7,6 +7,7 @@ import io.waystation.wire.jms.JmsCommand;
 import io.waystation.wire.jms.JmsError;
 import io.waystation.wire.jms.JmsField;
 import io.waystation.wire.jms.JmsFields;
+import io.waystation.wire.jms.JmsProtocol;
 import io.waystation.wire.jms.JmsSetting;
 import io.waystation.wire.jms.MessageRoute;
 
@@ -75,6 +76,15 @@ public record HomeDestinations(HomeLink link) {
                         ? list(JmsCommand.LIST_DESTINATIONS, source).stream()
                         : subscription(source, subscription);
         return found.map(Backlog::of).findFirst().orElse(Backlog.NONE);
+    }
+
+    /** Returns the topics whose applications' durable subscriptions hold messages. */
+    public Set<String> topicsWithBacklog() {
+        return list(JmsCommand.LIST_SUBSCRIPTIONS, null).stream()
+                .filter(each -> each.is(JmsField.DURABLE) && number(each, "depth") > 0)
+                .filter(each -> !each.get(JmsField.NAME, "").startsWith(JmsProtocol.BRIDGE_PREFIX))
+                .map(each -> each.get(JmsField.DESTINATION).name())
+                .collect(Collectors.toSet());
     }
 
     /** Returns the scheduled messages of a topic that reach its subscriptions only when due. */

@@ -15,6 +15,7 @@ import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.Rejection;
 import io.waystation.management.core.state.KeyValueCache;
+import io.waystation.spi.cluster.ClusterId;
 import io.waystation.spi.text.Text;
 import io.waystation.wire.WireException;
 import io.waystation.wire.jms.JmsAddress;
@@ -138,6 +139,7 @@ public final class LocalBridges implements AutoCloseable {
     private synchronized Peers peersOf(String broker) {
         Peers peers = peersByBroker.computeIfAbsent(broker, _ -> new Peers());
         peers.update(
+                store.features().clusterId().map(ClusterId::value).orElse(""),
                 Definitions.in(store).bridges().stream()
                         .filter(each -> each.broker().equals(broker))
                         .toList());

@@ -33,7 +33,12 @@ final class JobCensus {
     /** The destinations of the jobs that fire once. */
     final Set<JmsAddress> single = new HashSet<>();
 
+    /** The ids that several of the broker's jobs have. */
+    final Set<String> sharedIds = new HashSet<>();
+
+    private final Set<String> ids = new HashSet<>();
     private final Set<String> periodic = new TreeSet<>();
+    private long nameless;
 
     JobCensus(Bridge bridge, Peers peers, Routing routing) {
         this.bridge = bridge;
@@ -42,6 +47,14 @@ final class JobCensus {
     }
 
     void count(JobScheduler.Job job) throws JMSException {
+        if (!ids.add(job.id())) {
+            sharedIds.add(job.id());
+        }
+        if (job.destination() == null
+                ? !job.isTemporary()
+                : bridge.takesAllQueues() && peers.localOf(job.destination()) == null) {
+            nameless++;
+        }
         JmsAddress local = destinationOf(job);
         if (local != null) {
             counts.merge(local, 1L, Long::sum);
@@ -81,6 +94,19 @@ final class JobCensus {
                         some(periodic));
     }
 
+    /** Returns the notice of the jobs without an address in Waystation; empty if there are none. */
+    Text nameless() {
+        return nameless == 0
+                ? Text.EMPTY
+                : Text.of(
+                        "BRIDGE_JOBS_NAMELESS",
+                        "{0} has scheduled messages whose destination is unknown, or cannot have"
+                            + " its name in Waystation ({1}). Wait until they are due, or delete"
+                            + " them there",
+                        bridge.broker(),
+                        nameless);
+    }
+
     static Text unknown(Bridge bridge, Throwable cause) {
         return Text.of(
                 "BRIDGE_JOBS_UNKNOWN",
@@ -92,7 +118,11 @@ final class JobCensus {
 
     /** Returns the first of some names, for a message. */
     static String some(Collection<String> names) {
-        return names.stream().sorted().limit(NAMES_MAX).collect(Collectors.joining(", "))
+        return names.stream()
+                        .sorted()
+                        .limit(NAMES_MAX)
+                        .map(each -> each.replaceAll("\\p{Cc}", "?"))
+                        .collect(Collectors.joining(", "))
                 + (names.size() > NAMES_MAX ? ", ... (" + names.size() + ")" : "");
     }
 }

@@ -9,6 +9,7 @@ import io.waystation.wire.WireException;
 import io.waystation.wire.jms.JmsAddress;
 import io.waystation.wire.jms.JmsField;
 import io.waystation.wire.jms.JmsFields;
+import io.waystation.wire.jms.MessageRoute;
 
 import org.jspecify.annotations.Nullable;
 
@@ -19,6 +20,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 import javax.jms.Destination;
@@ -41,6 +43,9 @@ final class JobMover {
 
     /** Each count downloads all of the broker's jobs, so most of the time is spent waiting. */
     private static final int PAUSE_FACTOR = 10;
+
+    /** The headers that a browse of the jobs replaces. */
+    private static final Pattern UNREVEALED = Pattern.compile("JMS(Type|DeliveryMode|MessageID)");
 
     private final Transfer transfer;
     private final Bridge bridge;
@@ -92,8 +97,8 @@ final class JobMover {
             scheduler.browse(0, census::count);
             long countingMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNs);
             Map<JmsAddress, Long> remaining = new ConcurrentHashMap<>(census.counts);
-            counts = remaining;
-            List<Text> notices = new ArrayList<>(List.of(census.periodic()));
+            counts = remaining.isEmpty() && !census.nameless().isEmpty() ? null : remaining;
+            List<Text> notices = new ArrayList<>(List.of(census.periodic(), census.nameless()));
             Set<JmsAddress> movable = bridge.paused() ? Set.of() : movable(census, notices);
             if (!movable.isEmpty()) {
                 transfer.destinations.ensureOwn(transfer.movedJobs.queue());
@@ -106,6 +111,7 @@ final class JobMover {
                             if (local != null
                                     && movable.contains(local)
                                     && !job.repeats()
+                                    && hasOwnId(job, local, census, notices)
                                     && move(scheduler, job, local, notices)) {
                                 remaining.computeIfPresent(
                                         local, (_, count) -> Math.max(0, count - 1));
@@ -158,9 +164,39 @@ final class JobMover {
                                     bridge.broker(),
                                     name));
                 }
+                for (MessageRoute route : transfer.routing.routes.from(reached)) {
+                    if (UNREVEALED.matcher(route.selector()).find()
+                            && movable.remove(destination)) {
+                        notices.add(
+                                Text.of(
+                                        "BRIDGE_JOBS_SELECTED",
+                                        "The scheduled messages for {0} stay at {1} until they are"
+                                            + " due, because the route {2} selects by a header that"
+                                            + " they would lose",
+                                        destination.name(),
+                                        bridge.broker(),
+                                        route.name()));
+                    }
+                }
             }
         }
         return movable;
+    }
+
+    /** Where several jobs have an id, a removal can take the wrong one. */
+    private boolean hasOwnId(
+            JobScheduler.Job job, JmsAddress local, JobCensus census, List<Text> notices) {
+        boolean isShared = census.sharedIds.contains(job.id());
+        if (isShared && notices.stream().allMatch(Text::isEmpty)) {
+            notices.add(
+                    Text.of(
+                            "BRIDGE_JOBS_SAME_ID",
+                            "Some scheduled messages for {0} stay at {1} until they are due,"
+                                    + " because others there have the same id",
+                            local.name(),
+                            bridge.broker()));
+        }
+        return !isShared;
     }
 
     private boolean move(
@@ -170,10 +206,11 @@ final class JobMover {
         if (dueMs - scheduler.nowMs() < MARGIN_MS - SAFETY_MS) {
             return false;
         }
-        if (!transfer.movedJobs.contains(job.id())) {
-            String refusal = store(job, local, dueMs);
+        String identity = JobScheduler.identityOf(job.message());
+        if (!transfer.movedJobs.contains(identity)) {
+            String refusal = store(job, identity, local, dueMs);
             if (!refusal.isEmpty()) {
-                if (notices.size() == 1) {
+                if (notices.stream().allMatch(Text::isEmpty)) {
                     notices.add(
                             Text.of(
                                     "BRIDGE_JOB_REFUSED",
@@ -189,20 +226,20 @@ final class JobMover {
         }
         scheduler.remove(job.id());
         if (dueMs - scheduler.nowMs() > SAFETY_MS) {
-            transfer.movedJobs.forget(job.id());
+            transfer.movedJobs.forget(identity);
         }
         return true;
     }
 
     /** Stores a job with its record, and returns why that was refused; empty if it was not. */
-    private String store(JobScheduler.Job job, JmsAddress local, long dueMs) {
+    private String store(JobScheduler.Job job, String identity, JmsAddress local, long dueMs) {
         JmsFields envelope;
         try {
             envelope = envelopeOf(job, local, dueMs);
         } catch (JMSException | RuntimeException e) {
             return VendorErrors.summary(e);
         }
-        List<byte[]> companions = new ArrayList<>(List.of(transfer.movedJobs.envelope(job.id())));
+        List<byte[]> companions = new ArrayList<>(List.of(transfer.movedJobs.envelope(identity)));
         if (envelope.has(JmsField.REPLY_TO)) {
             companions.add(transfer.state.envelope(transfer.owed.expect(envelope)));
         }

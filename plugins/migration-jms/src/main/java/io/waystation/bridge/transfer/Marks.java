@@ -48,8 +48,8 @@ final class Marks {
     private static final String COPY_OF = "WaystationCopyOf";
 
     /**
-     * On a message that left a destination with a copy route: its arrival, that destination, and
-     * what the outbound bridges were moving, separated by commas.
+     * On a message that left a destination with a copy route: the cluster's id, its arrival, that
+     * destination, and what the outbound bridges were moving, separated by commas.
      */
     private static final String ROUTED = "WaystationRouted";
 
@@ -111,30 +111,38 @@ final class Marks {
 
     /** Marks a message that Waystation has routed, and that leaves its source. */
     static void route(
-            JmsFields envelope, JmsAddress source, long arrival, List<JmsAddress> leaving) {
+            JmsFields envelope,
+            String cluster,
+            JmsAddress source,
+            long arrival,
+            List<JmsAddress> leaving) {
         properties(envelope)
                 .put(
                         ROUTED,
                         Stream.concat(Stream.of(source), leaving.stream())
                                 .map(Classic::text)
-                                .collect(Collectors.joining(",", arrival + ",", "")));
+                                .collect(
+                                        Collectors.joining(
+                                                ",", cluster + "," + arrival + ",", "")));
     }
 
     /**
      * Lets Waystation drop the remote copy of a message that it has routed itself, unless an
      * outbound bridge may have dropped Waystation's copy.
      */
-    static void restoreRoute(JmsFields envelope, String mark) {
+    static void restoreRoute(JmsFields envelope, String cluster, String mark) {
         List<String> parts = List.of(mark.split(",", -1));
         JmsAddress local = envelope.get(JmsField.DESTINATION);
-        if (parts.size() > 1
-                && parts.getFirst().matches("\\d{1,18}")
+        if (parts.size() > 2
+                && !cluster.isEmpty()
+                && parts.getFirst().equals(cluster)
+                && parts.get(1).matches("\\d{1,18}")
                 && parts.stream()
-                        .skip(2)
+                        .skip(3)
                         .map(Classic::address)
                         .noneMatch(each -> each == null || Bridge.covers(each, local))) {
-            envelope.with(JmsField.COPY_OF, Classic.address(parts.get(1)))
-                    .with(JmsField.ARRIVAL, Long.valueOf(parts.getFirst()));
+            envelope.with(JmsField.COPY_OF, Classic.address(parts.get(2)))
+                    .with(JmsField.ARRIVAL, Long.valueOf(parts.get(1)));
         }
     }
 

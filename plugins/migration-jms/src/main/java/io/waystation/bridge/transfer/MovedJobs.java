@@ -19,8 +19,8 @@ import javax.jms.Message;
 
 /**
  * The jobs that are stored in Waystation, but may yet fire at their remote broker. Its bridges
- * share one queue of these records, because any of them can meet a copy of the fired message.
- * Thread-safe.
+ * share one queue of these records, because any of them can meet a copy of the fired message. A job
+ * is named by its {@linkplain JobScheduler#identityOf identity}. Thread-safe.
  */
 record MovedJobs(HomeDestinations home, JmsAddress queue) {
     MovedJobs(HomeDestinations home, Bridge bridge) {
@@ -43,7 +43,7 @@ record MovedJobs(HomeDestinations home, JmsAddress queue) {
                 && job.contains(":")
                 && String.valueOf(message.getJMSMessageID())
                         .startsWith(job.substring(0, job.lastIndexOf(':') + 1))
-                && contains(job);
+                && contains(JobScheduler.identityOf(message));
     }
 
     /** Deletes the record of a job that was removed before it could fire. */

@@ -49,7 +49,7 @@ final class Origins {
             Marks.markCopy(envelope, origin);
         }
         if (route != null && Classic.isFromBridge(message)) {
-            Marks.restoreRoute(envelope, route.toString());
+            Marks.restoreRoute(envelope, transfer.peers.cluster, route.toString());
         }
     }
 

@@ -7,7 +7,6 @@ import io.waystation.wire.jms.JmsAddress;
 import io.waystation.wire.jms.JmsField;
 import io.waystation.wire.jms.JmsFields;
 import io.waystation.wire.jms.JmsProtocol;
-import io.waystation.wire.jms.MessageRoute;
 
 import org.jspecify.annotations.Nullable;
 
@@ -35,7 +34,7 @@ final class OutboundCopies {
     private final Transfer transfer;
     private final Crossings crossings;
 
-    /** The sources whose messages the remote broker was seen to copy into this lane's queue. */
+    /** The virtual topics that the remote broker was seen to copy into this lane's queue. */
     private final Set<JmsAddress> proven = new HashSet<>();
 
     // The current batch.
@@ -57,19 +56,13 @@ final class OutboundCopies {
         Stream.of(drained, probed, sourcesByOrigin.keySet()).forEach(Set::clear);
         isCopied = transfer.routing.routes.isCopied(lane.local);
         if (isCopied) {
-            assumed = transfer.routing.remoteReach(lane.local, this::isRemoteRoute);
+            assumed = transfer.routing.certainCopies(lane.local);
             leaving =
                     transfer.peers.all().stream()
                             .filter(each -> each.moves() && !each.movesInbound())
                             .map(Bridge::localAddress)
                             .toList();
         }
-    }
-
-    /** These came from Classic's configuration, or are its default. */
-    private boolean isRemoteRoute(MessageRoute route) {
-        return transfer.isClassic
-                && (route.name().startsWith("activemq.") || route.equals(MessageRoute.BUILT_IN));
     }
 
     /** Returns whether the remote broker has made a delivered copy itself. */
@@ -137,7 +130,10 @@ final class OutboundCopies {
         if (crossing.assumed().contains(lane.local) || proven.contains(source)) {
             return true;
         }
-        if (lane.local.isQueue() && probed.add(source) && isInRemoteQueue(crossing.remoteId())) {
+        // One copy proves nothing for other routes, which may have a selector there.
+        if (probed.add(source)
+                && transfer.routing.routes.feeds(source, lane.local)
+                && isInRemoteQueue(crossing.remoteId())) {
             proven.add(source);
         }
         return proven.contains(source);
@@ -155,7 +151,12 @@ final class OutboundCopies {
     /** Marks a message, so that an inbound bridge can recognize the remote broker's copies. */
     void mark(JmsFields envelope, JmsFields delivery) {
         if (isCopied) {
-            Marks.route(envelope, lane.local, delivery.get(JmsField.ARRIVAL), leaving);
+            Marks.route(
+                    envelope,
+                    transfer.peers.cluster,
+                    lane.local,
+                    delivery.get(JmsField.ARRIVAL),
+                    leaving);
         }
     }
 

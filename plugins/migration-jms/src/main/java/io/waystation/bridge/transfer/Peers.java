@@ -17,9 +17,13 @@ public final class Peers {
     /** Lets one bridge at a time work with the broker's scheduled messages. */
     final Lock scheduler = new ReentrantLock(true);
 
+    /** The id of this cluster, because several can share a remote broker; empty if it has none. */
+    volatile String cluster = "";
+
     private volatile List<Bridge> bridges = List.of();
 
-    public void update(List<Bridge> current) {
+    public void update(String clusterId, List<Bridge> current) {
+        cluster = clusterId;
         bridges = current.stream().filter(each -> !each.stopped()).toList();
     }
 

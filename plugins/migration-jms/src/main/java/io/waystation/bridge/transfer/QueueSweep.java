@@ -124,9 +124,22 @@ final class QueueSweep {
         if (all != null) {
             queues.values().removeIf(each -> each.lane == null && !all.contains(each.queue));
         }
-        listingProblem = all == null ? transfer.advisories.problem() : Text.EMPTY;
+        listingProblem = all == null ? transfer.advisories.problem() : misnamed();
         isListed = all != null;
         return due;
+    }
+
+    private Text misnamed() {
+        List<String> names = Remains.misnamedQueues(bridge, transfer.advisories);
+        return names.isEmpty()
+                ? Text.EMPTY
+                : Text.of(
+                        "BRIDGE_QUEUE_NAMES",
+                        "The queues {0} do not move, because their names are too long or have"
+                            + " control characters. Move their messages to other queues at {1}, and"
+                            + " delete them",
+                        JobCensus.some(names),
+                        bridge.broker());
     }
 
     private static boolean standsForOthers(JmsAddress queue, @Nullable Set<JmsAddress> all) {

@@ -20,7 +20,9 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
+import java.util.stream.Stream;
 
 import javax.jms.Connection;
 import javax.jms.JMSException;
@@ -81,6 +83,16 @@ public final class Remains {
                                     + " are due. Wait for them, or cancel them",
                             JobCensus.some(scheduled)));
         }
+        Set<String> subscribed = bridge.takesAllQueues() ? home.topicsWithBacklog() : Set.of();
+        if (!subscribed.isEmpty()) {
+            obstacles.add(
+                    Text.of(
+                            "BRIDGE_BACKLOG_HERE",
+                            "Waystation's durable subscriptions to {0} hold messages, which no"
+                                + " bridge moves. Let their subscribers consume them, or delete the"
+                                + " subscriptions",
+                            JobCensus.some(subscribed)));
+        }
         return obstacles;
     }
 
@@ -109,7 +121,10 @@ public final class Remains {
         // The jobs come first, because one that fires meanwhile is then found in its queue.
         if (Classic.owns(remote)) {
             try {
-                checkJobs(remote, new Routing(home, advisories, peers), obstacles);
+                checkJobs(
+                        remote,
+                        new Routing(home, advisories, peers, bridge.broker(), true),
+                        obstacles);
             } catch (JMSException e) {
                 obstacles.add(JobCensus.unknown(bridge, e));
             }
@@ -121,13 +136,15 @@ public final class Remains {
             obstacles.add(advisories.problem());
             return obstacles;
         }
-        checkQueues(
-                remote,
-                names(all, each -> each.isQueue() && (each.equals(named) || bridge.covers(each))),
-                obstacles);
+        List<String> queues =
+                names(all, each -> each.isQueue() && (each.equals(named) || bridge.covers(each)));
+        queues.addAll(misnamedQueues(bridge, advisories));
+        checkQueues(remote, queues, obstacles);
         if (Classic.owns(remote) && (bridge.movesTopic() || bridge.takesAllQueues())) {
             try {
-                checkSubscriptions(advisories, names(all, each -> !each.isQueue()), obstacles);
+                List<String> topics = names(all, each -> !each.isQueue());
+                topics.addAll(bridge.takesAllQueues() ? advisories.misnamed(false) : List.of());
+                checkSubscriptions(advisories, topics, obstacles);
             } catch (JMSException e) {
                 obstacles.add(unknownSubscriptions(bridge, e));
             }
@@ -136,7 +153,16 @@ public final class Remains {
     }
 
     private static List<String> names(Set<JmsAddress> all, Predicate<JmsAddress> wanted) {
-        return all.stream().filter(wanted).map(JmsAddress::name).toList();
+        return all.stream()
+                .filter(wanted)
+                .map(JmsAddress::name)
+                .collect(Collectors.toCollection(ArrayList::new));
+    }
+
+    /** Returns the remote queues that match a bridge's pattern, but cannot exist in Waystation. */
+    static List<String> misnamedQueues(Bridge bridge, Advisories advisories) {
+        DestinationPattern pattern = DestinationPattern.parse(bridge.destination());
+        return advisories.misnamed(true).stream().filter(pattern::matches).toList();
     }
 
     private void checkJobs(Connection remote, Routing routing, List<Text> obstacles)
@@ -154,9 +180,9 @@ public final class Remains {
                                 bridge.broker(),
                                 JobCensus.some(names(census.single, _ -> true))));
             }
-            if (!census.periodic().isEmpty()) {
-                obstacles.add(census.periodic());
-            }
+            Stream.of(census.periodic(), census.nameless())
+                    .filter(each -> !each.isEmpty())
+                    .forEach(obstacles::add);
             long hidden = scheduler.countHidden();
             if (hidden > 0) {
                 obstacles.add(

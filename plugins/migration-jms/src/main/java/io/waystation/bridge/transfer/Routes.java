@@ -27,14 +27,25 @@ final class Routes {
         this.home = home;
     }
 
-    synchronized List<MessageRoute> from(JmsAddress source) {
+    synchronized List<MessageRoute> all() {
         if (System.nanoTime() - readNs >= FRESH_NS) {
             routes = home.routes();
             readNs = System.nanoTime();
         }
-        return routes.stream()
+        return routes;
+    }
+
+    List<MessageRoute> from(JmsAddress source) {
+        return all().stream()
                 .filter(each -> each.from().matches(source.isQueue(), source.name()))
                 .toList();
+    }
+
+    /** Returns whether a queue is one of the consumer queues of a virtual topic. */
+    boolean feeds(JmsAddress topic, JmsAddress queue) {
+        return from(topic).stream()
+                .filter(MessageRoute::isVirtual)
+                .anyMatch(each -> targets(each, topic, Set.of(queue)).findAny().isPresent());
     }
 
     boolean isCopied(JmsAddress source) {

@@ -2,6 +2,7 @@ package io.waystation.bridge.transfer;
 
 import io.waystation.bridge.home.HomeDestinations;
 import io.waystation.bridge.vendor.Advisories;
+import io.waystation.bridge.vendor.Classic;
 import io.waystation.wire.jms.JmsAddress;
 import io.waystation.wire.jms.MessageRoute;
 
@@ -12,32 +13,76 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Tells from Waystation's routes where the remote broker puts a message, on the assumption that it
- * has the same routes to the destinations that it has. All addresses are those in Waystation.
- * Thread-safe.
+ * Tells from Waystation's routes where the remote broker puts a message. A route's name declares
+ * that the remote broker has it too. All addresses are those in Waystation. Thread-safe.
  */
 final class Routing {
     final Routes routes;
 
     private final Advisories advisories;
     private final Peers peers;
+    private final String broker;
+    private final boolean isClassic;
 
-    Routing(HomeDestinations home, Advisories advisories, Peers peers) {
+    Routing(
+            HomeDestinations home,
+            Advisories advisories,
+            Peers peers,
+            String broker,
+            boolean isClassic) {
         routes = new Routes(home);
         this.advisories = advisories;
         this.peers = peers;
+        this.broker = broker;
+        this.isClassic = isClassic;
     }
 
-    /** Returns the destinations into which the remote broker copies a message directly. */
+    /** Returns the destinations into which the remote broker has copied a message directly. */
     Set<JmsAddress> remoteCopies(JmsAddress source) {
         if (!routes.isCopied(source)) {
             return Set.of();
         }
         Set<JmsAddress> remote = remoteDestinations();
+        Set<JmsAddress> own = ownTargets(Set.of(source));
         return routes.from(source).stream()
-                .filter(each -> !each.isForward())
+                .filter(each -> !each.isForward() && (isDeclared(each) || isDefault(each)))
                 .flatMap(each -> Routes.targets(each, source, remote))
-                .filter(remote::contains)
+                .filter(each -> remote.contains(each) && !own.contains(each))
+                .collect(Collectors.toSet());
+    }
+
+    /** Returns the destinations into which the remote broker is certain to copy a message. */
+    Set<JmsAddress> certainCopies(JmsAddress source) {
+        Set<JmsAddress> reached =
+                remoteReach(
+                        source,
+                        each -> isDeclared(each) && !each.name().contains(Classic.SELECTOR_AWARE));
+        ownTargets(reached).forEach(each -> reached.removeAll(remoteReach(each, _ -> true)));
+        return reached;
+    }
+
+    private boolean isDeclared(MessageRoute route) {
+        return route.name().startsWith(broker + ".") || (isClassic && isImported(route));
+    }
+
+    /** An import saves Classic's default virtual topics too, if that broker has them. */
+    private boolean isDefault(MessageRoute route) {
+        return isClassic
+                && route.equals(MessageRoute.BUILT_IN)
+                && routes.all().stream().noneMatch(Routing::isImported);
+    }
+
+    private static boolean isImported(MessageRoute route) {
+        return route.name().startsWith(Classic.ROUTE_PREFIX);
+    }
+
+    /** Returns the named targets of the routes that only Waystation has. */
+    private Set<JmsAddress> ownTargets(Set<JmsAddress> sources) {
+        return sources.stream()
+                .flatMap(source ->
+                        routes.from(source).stream()
+                                .filter(each -> !isDeclared(each))
+                                .flatMap(each -> Routes.targets(each, source, Set.of())))
                 .collect(Collectors.toSet());
     }
 

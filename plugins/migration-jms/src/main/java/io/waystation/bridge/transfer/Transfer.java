@@ -116,7 +116,7 @@ public final class Transfer implements AutoCloseable {
         destinations = side.destinations;
         isClassic = Classic.owns(remote);
         advisories = new Advisories(remote, bridge.broker());
-        routing = new Routing(destinations, advisories, peers);
+        routing = new Routing(destinations, advisories, peers, bridge.broker(), isClassic);
         movedJobs = new MovedJobs(destinations, bridge);
         sweep = bridge.hasPattern() ? new QueueSweep(this) : null;
         jobs = isClassic && bridge.movesInbound() ? new JobMover(this) : null;

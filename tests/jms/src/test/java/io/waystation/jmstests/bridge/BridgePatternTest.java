@@ -14,6 +14,8 @@ import org.apache.activemq.broker.region.policy.PolicyEntry;
 import org.apache.activemq.broker.region.policy.PolicyMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.File;
 import java.util.List;
@@ -24,6 +26,7 @@ import java.util.stream.Collectors;
 import javax.jms.Connection;
 import javax.jms.JMSException;
 import javax.jms.Message;
+import javax.jms.MessageConsumer;
 import javax.jms.ObjectMessage;
 import javax.jms.Session;
 
@@ -234,5 +237,52 @@ final class BridgePatternTest extends ClassicFixture {
         theirs.close();
         classic.close();
         assertRefused("What remains at old is unknown", () -> delete("one"));
+    }
+
+    @Test
+    void aQueueWhoseNameWaystationRefusesPreventsTheDeletion() throws Exception {
+        startClassic(_ -> {});
+        theirs.send("H.\tTAB", "stays");
+        assertContains("H.?TAB", bridge("in", "INBOUND", "H.>").path("problem").asText());
+        assertRefused("old has messages in H.", () -> delete("in"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void anOfflineSubscriptionIsFoundAfterARestart(boolean staysActive) throws Exception {
+        startClassic(service -> service.setKeepDurableSubsActive(staysActive));
+        try (Connection consumer = classic.factory().createConnection()) {
+            consumer.setClientID("shop");
+            Session session = consumer.createSession(false, Session.CLIENT_ACKNOWLEDGE);
+            publish(theirs, "RATES.EU", 0, 1);
+            session.createDurableSubscriber(session.createTopic("RATES.>"), "rates").close();
+            session.createDurableSubscriber(session.createTopic("STOCK"), "stock").close();
+        }
+        publish(theirs, "RATES.EU", 0, 3);
+        publish(theirs, "STOCK", 0, 3);
+        bridge("all", "INBOUND", ">");
+        assertRefused("durable subscriptions to RATES.EU, STOCK,", () -> delete("all"));
+        deleteAllBridges();
+        restartClassic(service -> service.setKeepDurableSubsActive(staysActive));
+        bridge("all", "INBOUND", ">");
+        assertRefused("durable subscriptions to RATES.EU, STOCK,", () -> delete("all"));
+    }
+
+    @Test
+    void goingBackWaitsForTheBacklogOfADurableSubscription() throws Exception {
+        startClassic(_ -> {});
+        try (Connection consumer = factory.createConnection()) {
+            consumer.setClientID("shop");
+            Session session = consumer.createSession(false, Session.AUTO_ACKNOWLEDGE);
+            MessageConsumer subscriber =
+                    session.createDurableSubscriber(session.createTopic("QUOTES"), "quotes");
+            publish(ours, "QUOTES", 0, 1);
+            bridge("back", "OUTBOUND", ">");
+            admin.await("back", "depth", 0);
+            assertRefused("subscriptions to QUOTES hold messages", () -> delete("back"));
+            consumer.start();
+            Application.receive(subscriber);
+        }
+        delete("back");
     }
 }

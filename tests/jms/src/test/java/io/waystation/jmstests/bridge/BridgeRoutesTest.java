@@ -1,13 +1,21 @@
 package io.waystation.jmstests.bridge;
 
+import static io.waystation.system.server.NodeKind.WARM;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.waystation.drill.cluster.ClusterPlan;
+
+import org.apache.activemq.broker.region.virtual.VirtualTopic;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
+import javax.jms.Message;
 import javax.jms.MessageConsumer;
 import javax.jms.TextMessage;
 
@@ -96,7 +104,7 @@ final class BridgeRoutesTest extends ClassicFixture {
     @Test
     void aCompositeQueueMovesAndGoesBackWithEachCopyOnce() throws Exception {
         startClassic(ClassicBroker.copying("C.ORDERS", "C.AUDIT"));
-        route("audit", "copy", "queue://C.ORDERS", "queue://C.AUDIT");
+        route("old.audit", "copy", "queue://C.ORDERS", "queue://C.AUDIT");
         route("new", "copy", "queue://C.ORDERS", "queue://C.NEW");
         theirs.sendNumbers("C.ORDERS", 0, 10);
         bridge("in", "INBOUND", "C.>");
@@ -136,5 +144,98 @@ final class BridgeRoutesTest extends ClassicFixture {
         theirs.sendNumbers("E.OLD", 0, 3);
         bridge("in", "INBOUND", "E.>");
         ours.expectNumbers("E.NEW", 0, 3);
+    }
+
+    @Test
+    void aRouteThatOnlyWaystationHasCopiesBridgedMessages() throws Exception {
+        startClassic(_ -> {});
+        route("audit", "copy", "queue://F.ORDERS", "queue://F.AUDIT");
+        classic.createQueue("F.AUDIT");
+        theirs.sendNumbers("F.ORDERS", 0, 10);
+        bridge("in", "INBOUND", "F.>");
+        admin.await("in", "moved", 10);
+        assertEquals(10, admin.depth("F.AUDIT"));
+    }
+
+    @Test
+    void aCopyGoesBackIfClassicsRouteIsNarrower() throws Exception {
+        startClassic(ClassicBroker.copying("G.ORDERS", "G.AUDIT", "large"));
+        route("audit", "copy", "queue://G.ORDERS", "queue://G.AUDIT");
+        Message large = ours.session.createTextMessage("large");
+        large.setBooleanProperty("large", true);
+        ours.send("G.ORDERS", large);
+        ours.sendNumbers("G.ORDERS", 0, 10);
+        bridge("out", "OUTBOUND", "G.>");
+        admin.await("out", "moved", 22);
+        assertEquals(12, classic.depth("G.AUDIT"));
+    }
+
+    @Test
+    void copiesCrossIfClassicLacksTheDefaultVirtualTopics() throws Exception {
+        startClassic(service -> service.setUseVirtualTopics(false));
+        String topic = "VirtualTopic.Lacking";
+        String queue = "Consumer.A." + topic;
+        classic.createQueue(queue);
+        admin.api().put("/jms/queues/" + queue, Map.of());
+        topicBridge("topic", "OUTBOUND", topic);
+        bridge("out", "OUTBOUND", queue);
+        publish(ours, topic, 0, 10);
+        admin.await("out", "moved", 10);
+        assertEquals(10, classic.depth(queue));
+        delete("topic");
+        delete("out");
+
+        // An import would have saved the default too.
+        route("activemq.H", "copy", "queue://H.ORDERS", "queue://H.AUDIT");
+        topicBridge("topic", "INBOUND", topic);
+        publish(theirs, topic, 10, 20);
+        admin.await("topic", "moved", 10);
+        assertEquals(10, admin.depth(queue));
+    }
+
+    @Test
+    void aCopyOfAnotherClustersMessageIsKept(@TempDir Path directory) throws Exception {
+        startClassic(_ -> {});
+        String topic = "VirtualTopic.Shared";
+        String queue = "Consumer.A." + topic;
+        admin.api().put("/jms/topics/" + topic, Map.of());
+        bridge("in", "INBOUND", queue);
+        BridgeFixture other = new BridgeFixture() {};
+        try {
+            other.startCluster(WARM, 1, ClusterPlan.SINGLE, directory, Map.of("*", "PUB|SUB"));
+            addClassicTo(other.admin);
+            try (Application publisher = other.connect()) {
+                // The messages then have higher numbers than the queue in this cluster.
+                publisher.sendNumbers("BUSY", 0, 5_000);
+                other.admin.create(
+                        "out", "old", "OUTBOUND", Map.of("destination", topic, "kind", "TOPIC"));
+                publish(publisher, topic, 0, 10);
+                admin.await("in", "moved", 10);
+            }
+        } finally {
+            other.stop();
+        }
+        assertEquals(10, admin.depth(queue));
+    }
+
+    @Test
+    void copiesGoBackIfClassicMakesThemOnlyForConnectedConsumers() throws Exception {
+        VirtualTopic selective = new VirtualTopic();
+        selective.setName("Aware.>");
+        selective.setSelectorAware(true);
+        startClassic(ClassicBroker.routing(selective));
+        route(
+                "activemq.Aware-selectorAware",
+                "copy",
+                "topic://Aware.>",
+                "queue://Consumer.*.{name}");
+        String queue = "Consumer.A.Aware.News";
+        classic.createQueue(queue);
+        admin.api().put("/jms/queues/" + queue, Map.of());
+        topicBridge("topic", "OUTBOUND", "Aware.News");
+        bridge("out", "OUTBOUND", queue);
+        publish(ours, "Aware.News", 0, 10);
+        admin.await("out", "moved", 10);
+        assertEquals(10, classic.depth(queue));
     }
 }

@@ -3,6 +3,7 @@ package io.waystation.jmstests.bridge;
 import static io.waystation.jmstests.bridge.BridgeAdmin.assertRefused;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -11,6 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.util.List;
+import java.util.Map;
 
 import javax.jms.DeliveryMode;
 import javax.jms.JMSException;
@@ -145,5 +147,83 @@ final class BridgeScheduleTest extends ClassicFixture {
         assertEquals(1, status.path("scheduled").asInt());
         assertEquals(1, status.path("depth").asInt());
         assertRefused("Waystation has scheduled messages for K.LATER", () -> delete("out"));
+    }
+
+    @Test
+    void thoseThatShareAnIdStayBecauseARemovalCouldTakeTheOther() throws Exception {
+        startClassic(_ -> {});
+        ClassicBroker.restartJobNumbers();
+        theirs.send("UNBRIDGED", job("first", HOUR_MS));
+        ClassicBroker.restartJobNumbers();
+        theirs.send("L.TWIN", job("second", 2 * HOUR_MS));
+        theirs.send("L.LAST", job("last", 3 * HOUR_MS));
+        bridge("in", "INBOUND", "L.>");
+        awaitScheduledIn("L.LAST");
+        String jobs = admin.api().get("/jms/scheduled").toString();
+        assertFalse(jobs.contains("L.TWIN"), () -> jobs);
+        admin.await("in", "problem", ".*for L.TWIN stay at old.*same id.*");
+        assertEquals(2, jobsAtClassic());
+    }
+
+    @Test
+    void theRecordOfAJobDoesNotCoverALaterOneWithItsId() throws Exception {
+        startClassic(_ -> {});
+        classic.denied.add("REMOVE");
+        ClassicBroker.restartJobNumbers();
+        theirs.send("P.REUSED", job("first", HOUR_MS));
+        bridge("in", "INBOUND", "P.>");
+        awaitScheduledIn("P.REUSED");
+
+        // As if the master had been killed between the removal and the deletion of the record.
+        admin.control("in", "pause");
+        classic.service.getJobSchedulerStore().getJobScheduler("JMS").removeAllJobs();
+        classic.denied.clear();
+        ClassicBroker.restartJobNumbers();
+        theirs.send("P.REUSED", job("second", HOUR_MS));
+        theirs.send("P.LAST", job("last", 2 * HOUR_MS));
+        admin.control("in", "resume");
+        awaitScheduledIn("P.LAST");
+        assertEquals(2, admin.depth("P.REUSED"));
+    }
+
+    /** Jobs move in the order of their due times, so a late one marks the end of a pass. */
+    private void awaitScheduledIn(String queue) {
+        BridgeAdmin.await(
+                () -> admin.api().get("/jms/scheduled").toString(), all -> all.contains(queue));
+    }
+
+    @Test
+    void oneThatARouteSelectsByItsTypeStays() throws Exception {
+        startClassic(ClassicBroker.copying("M.ORDERS", "M.AUDIT", "JMSType = 'large'"));
+        admin.api()
+                .put(
+                        "/jms/routes/activemq.M",
+                        Map.of(
+                                "from",
+                                "queue://M.ORDERS",
+                                "to",
+                                List.of("queue://M.AUDIT"),
+                                "mode",
+                                "copy",
+                                "selector",
+                                "JMSType = 'large'"));
+        Message large = job("large", HOUR_MS);
+        large.setJMSType("large");
+        theirs.send("M.ORDERS", large);
+        theirs.send("M.OTHER", job("other", 2 * HOUR_MS));
+        bridge("in", "INBOUND", "M.>");
+        awaitScheduledIn("M.OTHER");
+        assertEquals(0, admin.depth("M.ORDERS"));
+        admin.await("in", "problem", ".*for M.ORDERS stay at old.*route activemq.M.*");
+    }
+
+    @Test
+    void oneWhoseDestinationHasNoValidNamePreventsTheDeletion() throws Exception {
+        startClassic(_ -> {});
+        theirs.send("N." + "x".repeat(300), job("long", HOUR_MS));
+        bridge("all", "INBOUND", ">");
+        JsonNode status = admin.await("all", "problem", ".*messages whose destination.*");
+        assertEquals(-1, status.path("scheduled").asInt());
+        assertRefused("scheduled messages whose destination", () -> delete("all"));
     }
 }

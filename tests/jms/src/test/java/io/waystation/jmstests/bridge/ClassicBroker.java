@@ -12,16 +12,20 @@ import org.apache.activemq.broker.ProducerBrokerExchange;
 import org.apache.activemq.broker.region.DestinationInterceptor;
 import org.apache.activemq.broker.region.Subscription;
 import org.apache.activemq.broker.region.virtual.CompositeQueue;
+import org.apache.activemq.broker.region.virtual.FilteredDestination;
 import org.apache.activemq.broker.region.virtual.VirtualDestination;
 import org.apache.activemq.broker.region.virtual.VirtualDestinationInterceptor;
 import org.apache.activemq.broker.region.virtual.VirtualTopic;
+import org.apache.activemq.broker.scheduler.SchedulerBroker;
 import org.apache.activemq.command.ActiveMQQueue;
 import org.apache.activemq.command.ConsumerInfo;
 import org.apache.activemq.command.Message;
 import org.apache.activemq.command.TransactionId;
 import org.apache.activemq.store.kahadb.KahaDBPersistenceAdapter;
+import org.apache.activemq.util.LongSequenceGenerator;
 
 import java.io.IOException;
+import java.lang.reflect.Field;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
@@ -58,15 +62,27 @@ final class ClassicBroker implements AutoCloseable {
     }
 
     /** Adds a composite queue that copies, and keeps the default virtual topics. */
-    static Consumer<BrokerService> copying(String from, String to) {
+    static Consumer<BrokerService> copying(String from, String to) throws Exception {
+        return copying(from, to, "TRUE");
+    }
+
+    static Consumer<BrokerService> copying(String from, String to, String selector)
+            throws Exception {
+        FilteredDestination target = new FilteredDestination();
+        target.setQueue(to);
+        target.setSelector(selector);
         CompositeQueue composite = new CompositeQueue();
         composite.setName(from);
         composite.setForwardOnly(false);
-        composite.setForwardTo(List.of(new ActiveMQQueue(to)));
+        composite.setForwardTo(List.of(target));
         VirtualTopic topics = new VirtualTopic();
         topics.setName("VirtualTopic.>");
+        return routing(composite, topics);
+    }
+
+    static Consumer<BrokerService> routing(VirtualDestination... destinations) {
         VirtualDestinationInterceptor routes = new VirtualDestinationInterceptor();
-        routes.setVirtualDestinations(new VirtualDestination[] {composite, topics});
+        routes.setVirtualDestinations(destinations);
         return service -> service.setDestinationInterceptors(new DestinationInterceptor[] {routes});
     }
 
@@ -80,6 +96,17 @@ final class ClassicBroker implements AutoCloseable {
 
     void createQueue(String name) throws Exception {
         service.getDestination(new ActiveMQQueue(name));
+    }
+
+    /** Does what a new process does. A producer that has failed over keeps the rest of a job id. */
+    static void restartJobNumbers() throws ReflectiveOperationException {
+        Field numbers = SchedulerBroker.class.getDeclaredField("longGenerator");
+        numbers.setAccessible(true);
+        ((LongSequenceGenerator) numbers.get(null)).setLastSequenceId(0);
+    }
+
+    long depth(String queue) throws Exception {
+        return service.getDestination(new ActiveMQQueue(queue)).browse().length;
     }
 
     private void require(String operation) {

@@ -36,10 +36,21 @@ abstract class ClassicFixture extends BridgeFixture {
     final void startOneNode(@TempDir Path temporary) throws Exception {
         directory = temporary;
         startCluster(WARM, 1, ClusterPlan.SINGLE, directory, Map.of("*", "PUB|SUB"));
-        admin.api().put("/bridge-brokers/old", Map.of("url", url));
+        addClassicTo(admin);
+    }
+
+    final void addClassicTo(BridgeAdmin waystation) throws Exception {
+        waystation.api().put("/bridge-brokers/old", Map.of("url", url));
         for (Path jar : Vendor.ACTIVEMQ.clientJars()) {
-            admin.api().upload("/bridge-brokers/old/files/" + jar.getFileName(), jar);
+            waystation.api().upload("/bridge-brokers/old/files/" + jar.getFileName(), jar);
         }
+    }
+
+    final void restartClassic(Consumer<BrokerService> setUp) throws Exception {
+        theirs.close();
+        classic.close();
+        classic = new ClassicBroker(url, classic.service.getDataDirectoryFile().toPath(), setUp);
+        theirs = new Application(classic.factory().createConnection());
     }
 
     final void startClassic(Consumer<BrokerService> setUp) throws Exception {
@@ -51,6 +62,11 @@ abstract class ClassicFixture extends BridgeFixture {
     @AfterEach
     final void stopClassic() throws Exception {
         deleteAllBridges();
+        for (JsonNode route : admin.api().get("/jms/routes")) {
+            if (!route.path("name").asText().equals("VirtualTopics")) {
+                admin.api().delete("/jms/routes/" + route.path("name").asText());
+            }
+        }
         ours.close();
         theirs.close();
         classic.close();

@@ -42,7 +42,8 @@ final class VirtualDestinationsTest {
                         """);
         assertEquals(
                 List.of(
-                        "[activemq.Events.>, topic://Events.>, [queue://VTC.*.{name}], copy]",
+                        "[activemq.Events.>-selectorAware, topic://Events.>,"
+                                + " [queue://VTC.*.{name}], copy]",
                         "[activemq.IN, queue://IN, [queue://EU], forward, region = 'EU']",
                         "[activemq.IN-2, queue://IN, [topic://LARGE], forward, amount > 9]",
                         "[activemq.REST, queue://REST, [queue://A], forward, a = 1]",
