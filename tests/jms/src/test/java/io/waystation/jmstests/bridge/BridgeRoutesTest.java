@@ -238,4 +238,33 @@ final class BridgeRoutesTest extends ClassicFixture {
         admin.await("out", "moved", 10);
         assertEquals(10, classic.depth(queue));
     }
+
+    @Test
+    void aReversalKeepsTheCopyThatWasPreferredToClassics() throws Exception {
+        startClassic(ClassicBroker.copying("I.ORDERS", "I.AUDIT"));
+        route("old.audit", "copy", "queue://I.ORDERS", "queue://I.AUDIT");
+        bridge("in", "INBOUND", "I.AUDIT");
+        bridge("orders", "OUTBOUND", "I.ORDERS");
+        ours.sendNumbers("I.ORDERS", 0, 10);
+        admin.await("in", "moved", 10);
+        delete("in");
+        bridge("out", "OUTBOUND", "I.AUDIT");
+        admin.await("out", "moved", 10);
+        assertEquals(10, classic.depth("I.AUDIT"));
+    }
+
+    @Test
+    void aRouteThatWidensASharedOneCopiesInBothDirections() throws Exception {
+        startClassic(ClassicBroker.copying("J.ORDERS", "J.AUDIT", "FALSE"));
+        route("old.audit", "copy", "queue://J.ORDERS", "queue://J.AUDIT");
+        route("wider", "copy", "queue://J.ORDERS", "queue://J.AUDIT");
+        classic.createQueue("J.AUDIT");
+        theirs.sendNumbers("J.ORDERS", 0, 10);
+        bridge("in", "INBOUND", "J.>");
+        admin.await("in", "moved", 10);
+        delete("in");
+        bridge("out", "OUTBOUND", "J.>");
+        admin.await("out", "depth", 0);
+        assertEquals(10, classic.depth("J.AUDIT"));
+    }
 }
