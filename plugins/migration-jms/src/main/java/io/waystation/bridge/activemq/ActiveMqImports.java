@@ -1,5 +1,6 @@
 package io.waystation.bridge.activemq;
 
+import io.waystation.bridge.vendor.ImportedRoutes;
 import io.waystation.management.Action;
 import io.waystation.management.ActionContext;
 import io.waystation.management.Change;
@@ -19,6 +20,7 @@ import io.waystation.management.security.acl.ClientUser;
 import io.waystation.management.security.acl.ClientUsers;
 import io.waystation.management.security.acl.NewClientUser;
 import io.waystation.spi.text.Text;
+import io.waystation.wire.jms.AddressPattern;
 import io.waystation.wire.jms.MessageRoute;
 
 import java.nio.charset.StandardCharsets;
@@ -97,6 +99,14 @@ public final class ActiveMqImports {
         byte[] file = source.definitions().getBytes(StandardCharsets.UTF_8);
         List<DefinitionChange> changes = definitions.apply(file, true);
         List<Text> notes = describe(changes);
+        List<String> outdated = outdatedBy(source.routes());
+        if (!outdated.isEmpty()) {
+            notes.add(
+                    Text.of(
+                            "ACTIVEMQ_OUTDATED",
+                            "The import replaces these routes of an earlier import: {0}",
+                            String.join(", ", outdated)));
+        }
         List<Text> risks = new ArrayList<>(source.risks());
         Set<String> gainers = gainers(source, changes, existing);
         if (!gainers.isEmpty()) {
@@ -135,6 +145,7 @@ public final class ActiveMqImports {
             // The users come first, or the definitions would create them with unknown keys.
             addUsers(source.users(), existing);
             List<DefinitionChange> _ = definitions.apply(file, false);
+            outdated.forEach(routes::delete);
             if (turnsOn) {
                 users.switchAccessControl(true);
             }
@@ -142,6 +153,17 @@ public final class ActiveMqImports {
             source.plugins().forEach(plugins::install);
         }
         return new Assessment(source.items(), notes, obstacles, source.definitions());
+    }
+
+    /** Returns the names of the routes that an earlier import has saved for the same sources. */
+    private List<String> outdatedBy(List<MessageRoute> imported) {
+        Set<AddressPattern> sources =
+                imported.stream().map(MessageRoute::from).collect(Collectors.toSet());
+        return routes.saved().stream()
+                .filter(each -> sources.contains(each.from()) && !imported.contains(each))
+                .filter(ImportedRoutes::isUnchanged)
+                .map(MessageRoute::name)
+                .toList();
     }
 
     /** Returns the users who do not come from ActiveMQ, but gain access through its routes. */

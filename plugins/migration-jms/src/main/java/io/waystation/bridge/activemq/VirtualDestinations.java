@@ -1,6 +1,6 @@
 package io.waystation.bridge.activemq;
 
-import io.waystation.bridge.vendor.Classic;
+import io.waystation.bridge.vendor.ImportedRoutes;
 import io.waystation.management.ClientErrors;
 import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
@@ -13,11 +13,11 @@ import io.waystation.wire.jms.RouteRules;
 
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.SequencedSet;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 
 /** Translates composite destinations and virtual topics into routes. Not thread-safe. */
 final class VirtualDestinations {
@@ -53,7 +53,7 @@ final class VirtualDestinations {
     }
 
     List<MessageRoute> routes() {
-        return List.copyOf(routes);
+        return routes;
     }
 
     private static String consumerQueues(String prefix, String postfix) {
@@ -151,22 +151,29 @@ final class VirtualDestinations {
         if (sources.isEmpty()) {
             return;
         }
-        List<MessageRoute> all = new ArrayList<>(routes);
+        boolean isSelectorAware =
+                element.name.equals("virtualTopic") && element.flag("selectorAware", false);
+        SequencedSet<MessageRoute> all = new LinkedHashSet<>(routes);
+        List<String> names = new ArrayList<>();
         try {
             for (Target source : sources) {
                 bySelector.forEach((selector, targets) -> {
                     MessageRoute route =
-                            MessageRoute.parse(
-                                    freeName(source, element, all),
-                                    source.toString(),
-                                    targets,
-                                    mode,
-                                    selector);
+                            ImportedRoutes.named(
+                                    MessageRoute.parse(
+                                            element.name,
+                                            source.toString(),
+                                            targets,
+                                            mode,
+                                            selector),
+                                    source.names().toString(),
+                                    isSelectorAware);
                     RouteRules.check(all, route);
                     if (!selector.isEmpty()) {
                         selectorCheck.accept(route);
                     }
                     all.add(route);
+                    names.add(route.name());
                 });
             }
         } catch (WireException e) {
@@ -179,30 +186,10 @@ final class VirtualDestinations {
             report.unsupported(element.place(), e.text());
             return;
         }
-        List<String> names = all.stream().skip(routes.size()).map(MessageRoute::name).toList();
-        routes = all;
+        routes = List.copyOf(all);
         report.translated(
                 element.place(),
                 Text.of("ACTIVEMQ_ROUTES", "Routes: {0}", String.join(", ", names)),
                 differences);
-    }
-
-    /**
-     * The prefix keeps an import from replacing the routes that an operator has named. Bridges
-     * learn from the name which copies ActiveMQ makes itself.
-     */
-    private static String freeName(Target source, Element element, List<MessageRoute> taken) {
-        Set<String> names = taken.stream().map(MessageRoute::name).collect(Collectors.toSet());
-        boolean isSelectorAware =
-                element.name.equals("virtualTopic") && element.flag("selectorAware", false);
-        String base =
-                Classic.ROUTE_PREFIX
-                        + source.names()
-                        + (isSelectorAware ? Classic.SELECTOR_AWARE : "");
-        String name = base;
-        for (int number = 2; names.contains(name); number++) {
-            name = base + "-" + number;
-        }
-        return name;
     }
 }

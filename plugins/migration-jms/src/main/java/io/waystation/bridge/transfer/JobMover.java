@@ -142,7 +142,19 @@ final class JobMover {
             notices.add(Remains.unknownSubscriptions(bridge, e));
         }
         Set<JmsAddress> movable = new HashSet<>(census.single);
+        boolean areRoutesKnown = transfer.routing.isKnown();
         for (JmsAddress destination : census.single) {
+            // A topic keeps no message for the targets of a route that Waystation lacks.
+            if (!destination.isQueue() && !areRoutesKnown && movable.remove(destination)) {
+                notices.add(
+                        Text.of(
+                                "BRIDGE_JOBS_ROUTES",
+                                "The scheduled messages for the topic {0} stay at {1}, because its"
+                                        + " routes are unknown. Import its configuration, or wait"
+                                        + " until they are due",
+                                destination.name(),
+                                bridge.broker()));
+            }
             for (JmsAddress reached : census.reachOf(destination)) {
                 String name = peers.remoteNameOf(reached);
                 Advisories.Subscribers some = subscribers.get(name);

@@ -2,7 +2,7 @@ package io.waystation.bridge.transfer;
 
 import io.waystation.bridge.home.HomeDestinations;
 import io.waystation.bridge.vendor.Advisories;
-import io.waystation.bridge.vendor.Classic;
+import io.waystation.bridge.vendor.ImportedRoutes;
 import io.waystation.wire.jms.JmsAddress;
 import io.waystation.wire.jms.MessageRoute;
 
@@ -55,25 +55,28 @@ final class Routing {
     Set<JmsAddress> certainCopies(JmsAddress source) {
         Set<JmsAddress> reached =
                 remoteReach(
-                        source,
-                        each -> isDeclared(each) && !each.name().contains(Classic.SELECTOR_AWARE));
+                        source, each -> isDeclared(each) && !ImportedRoutes.isSelectorAware(each));
         ownTargets(reached).forEach(each -> reached.removeAll(remoteReach(each, _ -> true)));
         return reached;
     }
 
     private boolean isDeclared(MessageRoute route) {
-        return route.name().startsWith(broker + ".") || (isClassic && isImported(route));
+        return ImportedRoutes.hasImportedName(route)
+                ? isClassic && ImportedRoutes.isUnchanged(route)
+                : route.name().startsWith(broker + ".");
     }
 
     /** An import saves Classic's default virtual topics too, if that broker has them. */
     private boolean isDefault(MessageRoute route) {
         return isClassic
                 && route.equals(MessageRoute.BUILT_IN)
-                && routes.all().stream().noneMatch(Routing::isImported);
+                && routes.all().stream().noneMatch(ImportedRoutes::hasImportedName);
     }
 
-    private static boolean isImported(MessageRoute route) {
-        return route.name().startsWith(Classic.ROUTE_PREFIX);
+    /** Returns whether the remote broker's routes have been imported or declared. */
+    boolean isKnown() {
+        return routes.all().stream()
+                .anyMatch(each -> ImportedRoutes.hasImportedName(each) || isDeclared(each));
     }
 
     /** Returns the named targets of the routes that only Waystation has. */

@@ -4,6 +4,8 @@ import static io.waystation.system.server.NodeKind.WARM;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.waystation.drill.cluster.ClusterPlan;
 
 import org.apache.activemq.broker.region.virtual.VirtualTopic;
@@ -12,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 
@@ -23,11 +26,6 @@ import javax.jms.TextMessage;
 @Tag("full")
 @Tag("migration")
 final class BridgeRoutesTest extends ClassicFixture {
-    private void route(String name, String mode, String from, String to) {
-        admin.api()
-                .put("/jms/routes/" + name, Map.of("from", from, "to", List.of(to), "mode", mode));
-    }
-
     @Test
     void aVirtualTopicDeliversOnceWhereverItsPublishersAre() throws Exception {
         startClassic(_ -> {});
@@ -126,7 +124,7 @@ final class BridgeRoutesTest extends ClassicFixture {
     @Test
     void aCopyGoesBackIfItsOriginalWasConsumed() throws Exception {
         startClassic(ClassicBroker.copying("D.ORDERS", "D.AUDIT"));
-        route("activemq.audit", "copy", "queue://D.ORDERS", "queue://D.AUDIT");
+        route("old.audit", "copy", "queue://D.ORDERS", "queue://D.AUDIT");
         ours.sendNumbers("D.ORDERS", 0, 5);
         admin.api().post("/jms/queues/D.ORDERS/purge", Map.of("acceptLoss", true));
         bridge("out", "OUTBOUND", "D.>");
@@ -158,6 +156,39 @@ final class BridgeRoutesTest extends ClassicFixture {
     }
 
     @Test
+    void aTargetThatWasAddedToAnImportedRouteGetsItsCopies() throws Exception {
+        startClassic(ClassicBroker.copying("I.ORDERS", "I.AUDIT"));
+        String xml =
+                """
+                <broker><destinationInterceptors><virtualDestinationInterceptor>
+                  <virtualDestinations><compositeQueue name="I.ORDERS" forwardOnly="false">
+                    <forwardTo><queue physicalName="I.AUDIT"/></forwardTo>
+                  </compositeQueue></virtualDestinations>
+                </virtualDestinationInterceptor></destinationInterceptors></broker>
+                """;
+        Map<String, String> files =
+                Map.of("activemq.xml", Base64.getEncoder().encodeToString(xml.getBytes(UTF_8)));
+        String name =
+                admin.api()
+                        .post("/activemq/import", Map.of("files", files, "preview", true))
+                        .toString()
+                        .replaceFirst(".*(activemq\\.I\\.ORDERS-\\p{XDigit}+).*", "$1");
+        route(name, "copy", "queue://I.ORDERS", "queue://I.AUDIT");
+        classic.createQueue("I.ADDED");
+        theirs.sendNumbers("I.ORDERS", 0, 10);
+        bridge("in", "INBOUND", "I.>");
+        admin.await("in", "moved", 20);
+        assertEquals(10, admin.depth("I.AUDIT"));
+        delete("in");
+
+        route(name, "copy", "queue://I.ORDERS", "queue://I.AUDIT", "queue://I.ADDED");
+        theirs.sendNumbers("I.ORDERS", 10, 20);
+        bridge("in", "INBOUND", "I.>");
+        admin.await("in", "moved", 20);
+        assertEquals(10, admin.depth("I.ADDED"));
+    }
+
+    @Test
     void aCopyGoesBackIfClassicsRouteIsNarrower() throws Exception {
         startClassic(ClassicBroker.copying("G.ORDERS", "G.AUDIT", "large"));
         route("audit", "copy", "queue://G.ORDERS", "queue://G.AUDIT");
@@ -186,7 +217,7 @@ final class BridgeRoutesTest extends ClassicFixture {
         delete("out");
 
         // An import would have saved the default too.
-        route("activemq.H", "copy", "queue://H.ORDERS", "queue://H.AUDIT");
+        route("activemq.H-0123abcd", "copy", "queue://H.ORDERS", "queue://H.AUDIT");
         topicBridge("topic", "INBOUND", topic);
         publish(theirs, topic, 10, 20);
         admin.await("topic", "moved", 10);
@@ -224,11 +255,7 @@ final class BridgeRoutesTest extends ClassicFixture {
         selective.setName("Aware.>");
         selective.setSelectorAware(true);
         startClassic(ClassicBroker.routing(selective));
-        route(
-                "activemq.Aware-selectorAware",
-                "copy",
-                "topic://Aware.>",
-                "queue://Consumer.*.{name}");
+        route("old.Aware-selectorAware", "copy", "topic://Aware.>", "queue://Consumer.*.{name}");
         String queue = "Consumer.A.Aware.News";
         classic.createQueue(queue);
         admin.api().put("/jms/queues/" + queue, Map.of());

@@ -34,6 +34,10 @@ final class BridgeScheduleTest extends ClassicFixture {
         return message;
     }
 
+    private void declareVirtualTopics() {
+        route("old.virtual", "copy", "topic://VirtualTopic.>", "queue://Consumer.*.{name}");
+    }
+
     private int jobsAtClassic() throws Exception {
         return classic.service.getJobSchedulerStore().getJobScheduler("JMS").getAllJobs().size();
     }
@@ -44,6 +48,7 @@ final class BridgeScheduleTest extends ClassicFixture {
         String topic = "VirtualTopic.Later";
         String consumerQueue = "Consumer.A." + topic;
         classic.createQueue(consumerQueue);
+        declareVirtualTopics();
         bridge("all", "INBOUND", ">");
         awaitQueue("all", consumerQueue, "depth", 0);
 
@@ -115,12 +120,14 @@ final class BridgeScheduleTest extends ClassicFixture {
     }
 
     @Test
-    void thoseOfATopicWaitForItsLastSubscriber() throws Exception {
+    void thoseOfATopicWaitForItsRoutesAndItsLastSubscriber() throws Exception {
         startClassic(_ -> {});
         MessageConsumer subscriber =
                 theirs.session.createConsumer(theirs.session.createTopic("NEWS"));
         theirs.producer.send(theirs.session.createTopic("NEWS"), job("news", HOUR_MS));
         topicBridge("in", "INBOUND", "NEWS");
+        admin.await("in", "problem", ".*topic NEWS stay at old, because its routes are unknown.*");
+        declareVirtualTopics();
         admin.await("in", "problem", "The scheduled messages for NEWS stay at old.*");
         assertRefused("old has scheduled messages for NEWS", () -> delete("in"));
         subscriber.close();

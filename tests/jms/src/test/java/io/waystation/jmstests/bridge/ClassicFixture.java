@@ -16,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
@@ -78,6 +79,11 @@ abstract class ClassicFixture extends BridgeFixture {
 
     final void topicBridge(String name, String direction, String topic) {
         admin.create(name, "old", direction, Map.of("destination", topic, "kind", "TOPIC"));
+    }
+
+    final void route(String name, String mode, String from, String... to) {
+        admin.api()
+                .put("/jms/routes/" + name, Map.of("from", from, "to", List.of(to), "mode", mode));
     }
 
     final void allowClasses(String classes) {

@@ -68,7 +68,6 @@ class DestinationNamesTest {
     @ParameterizedTest
     @CsvSource({
         "ActiveMQ.Statistics.Subscription, note, Statistics.Subscription is not supported",
-        
         "A.*, note, cannot be sent to a wildcard",
         "A, AMQ_SCHEDULED_CRON, AMQ_SCHEDULED_CRON is not supported",
         "A, AMQ_SCHEDULED_REPEAT, AMQ_SCHEDULED_REPEAT is not supported",

@@ -95,6 +95,18 @@ final class ActiveMqImportTest {
             assertEquals(
                     0, admin.upload("/definitions", yaml.getBytes(StandardCharsets.UTF_8)).size());
             assertTrue(migrate(node, files, "--force").contains("New objects: 0."));
+            for (String target : List.of("FIRST", "SECOND")) {
+                String composite =
+                        REGEX_FILTER.replaceFirst(
+                                "<filteredDestination[^>]*>",
+                                "<queue physicalName='" + target + "'/>");
+                migrate(
+                        node,
+                        Samples.shop("activemq.xml", "<teleporter range=\"far\"/>", composite),
+                        "--force");
+            }
+            String routes = admin.get("/jms/routes").toString();
+            assertTrue(routes.contains("queue://SECOND") && !routes.contains("FIRST"), routes);
             assertFalse(admin.get("/audit").toString().contains("-password"));
 
             admin.post("/access-control", Map.of("on", false));

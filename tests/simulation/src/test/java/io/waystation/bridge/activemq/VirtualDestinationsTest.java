@@ -45,9 +45,9 @@ final class VirtualDestinationsTest {
                         "[activemq.Events.>-selectorAware, topic://Events.>,"
                                 + " [queue://VTC.*.{name}], copy]",
                         "[activemq.IN, queue://IN, [queue://EU], forward, region = 'EU']",
-                        "[activemq.IN-2, queue://IN, [topic://LARGE], forward, amount > 9]",
+                        "[activemq.IN, queue://IN, [topic://LARGE], forward, amount > 9]",
                         "[activemq.REST, queue://REST, [queue://A], forward, a = 1]",
-                        "[activemq.IN-3, topic://IN, [queue://AUDIT, topic://COPY], copy]"),
+                        "[activemq.IN, topic://IN, [queue://AUDIT, topic://COPY], copy]"),
                 routes(read));
         assertEquals(
                 List.of(
@@ -87,8 +87,11 @@ final class VirtualDestinationsTest {
         assertTrue(Samples.summary(read).getLast().startsWith("2 UNSUPPORTED"));
     }
 
+    /** Returns the routes without the checksums in their names. */
     private static List<String> routes(Installation installation) {
-        return InstallationTest.section(installation, "jmsRoutes");
+        return InstallationTest.section(installation, "jmsRoutes").stream()
+                .map(route -> route.replaceFirst("-\\p{XDigit}{8},", ","))
+                .toList();
     }
 
     private static Installation read(String destinations) {

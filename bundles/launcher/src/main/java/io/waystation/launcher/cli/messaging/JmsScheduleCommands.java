@@ -8,9 +8,11 @@ import io.waystation.launcher.cli.RequestCommand;
 import io.waystation.launcher.cli.messaging.undelete.UndeleteCommand;
 
 import picocli.CommandLine.Command;
+import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.TypeConversionException;
 
 import java.util.Map;
 
@@ -66,6 +68,17 @@ final class JmsScheduleCommands {
         }
     }
 
+    /** A script's unset variable must not select every message. */
+    static final class JobId implements ITypeConverter<String> {
+        @Override
+        public String convert(String text) {
+            if (text.isBlank()) {
+                throw new TypeConversionException("The job id is empty");
+            }
+            return text;
+        }
+    }
+
     @Command(
             name = "cancel",
             description = {
@@ -81,6 +94,7 @@ final class JmsScheduleCommands {
         @Option(
                 names = "--job",
                 paramLabel = "ID",
+                converter = JobId.class,
                 description = "Only the message with this job id, from 'jms scheduled'.")
         String jobId = "";
 
