@@ -55,6 +55,12 @@ class UsageTest {
                 run(1, "topic", "list", "--nameserver", "127.0.0.1:0", "--keys", keys));
     }
 
+    @Test
+    void anEmptyJobIdDoesNotCancelEverything() {
+        String error = run(2, "jms", "cancel", "ORDERS", "--job", "", "--yes");
+        assertTrue(error.contains("The job id is empty"), error);
+    }
+
     private static String run(int exitCode, String... arguments) {
         StringWriter output = new StringWriter();
         assertEquals(

@@ -10,6 +10,7 @@ import io.waystation.management.ManagementException;
 import io.waystation.management.ManagementException.Reason;
 import io.waystation.management.Role;
 import io.waystation.management.cluster.plugin.rollout.OptionalPlugins;
+import io.waystation.management.cluster.plugin.rollout.OptionalPlugins.OptionalPluginStatus;
 import io.waystation.management.messaging.definitions.DefinitionChange;
 import io.waystation.management.messaging.definitions.DefinitionChange.Effect;
 import io.waystation.management.messaging.definitions.Definitions;
@@ -28,6 +29,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -132,12 +134,17 @@ public final class ActiveMqImports {
                             "ActiveMQ restricts access, but this cluster admits everybody until you"
                                     + " turn access control on"));
         }
-        if (!source.plugins().isEmpty()) {
+        Set<String> missing = new LinkedHashSet<>(source.plugins());
+        plugins.list().stream()
+                .filter(OptionalPluginStatus::installed)
+                .map(OptionalPluginStatus::name)
+                .forEach(missing::remove);
+        if (!missing.isEmpty()) {
             notes.add(
                     Text.of(
                             "ACTIVEMQ_PLUGINS",
                             "The import installs {0}",
-                            String.join(", ", source.plugins())));
+                            String.join(", ", missing)));
         }
         List<Text> obstacles = force ? List.of() : risks;
         if (applies) {
@@ -150,7 +157,7 @@ public final class ActiveMqImports {
                 users.switchAccessControl(true);
             }
             // The ports open last, when the permissions are in force.
-            source.plugins().forEach(plugins::install);
+            missing.forEach(plugins::install);
         }
         return new Assessment(source.items(), notes, obstacles, source.definitions());
     }

@@ -82,16 +82,23 @@ final class Connectors {
             String names = options.replaceAll("=[^&]*", "").replace("&", ", ");
             report.unsupported(element.place(), UnreadParts.noEffect(names));
         }
-        if (uri.group("host").matches("localhost|127\\..*|\\[::1]")
-                || Pattern.compile("needClientAuth=(?!false)").matcher(options).find()
+        if (uri.group("host").matches("localhost|127\\..*|\\[::1]")) {
+            report.wider(
+                    element.place(),
+                    Text.of(
+                            "ACTIVEMQ_CONNECTOR_LOCAL",
+                            "A connector admits only local clients, while Waystation's ports listen"
+                                    + " on each node's address"));
+        }
+        if (Pattern.compile("needClientAuth=(?!false)").matcher(options).find()
                 || element.sets("messageAuthorizationPolicy")
                 || element.sets("transportConnectorPolicy")) {
             report.wider(
                     element.place(),
                     Text.of(
                             "ACTIVEMQ_CONNECTOR_LIMITS",
-                            "A connector is limited to local clients, to client certificates or by"
-                                    + " a policy. Waystation's ports have no such limit"));
+                            "A connector needs client certificates or has a policy, which the"
+                                    + " import does not take over"));
         }
     }
 

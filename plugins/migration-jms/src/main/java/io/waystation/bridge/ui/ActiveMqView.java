@@ -27,6 +27,7 @@ import io.waystation.webapp.ui.Status;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -125,7 +126,7 @@ public final class ActiveMqView extends ConsoleView {
         Map<String, String> given = new LinkedHashMap<>(files);
         boolean isForced = !isPreview && force.getValue();
         List<Assessment> result = new ArrayList<>();
-        reset(getTranslation("definitions.working"));
+        reset(getTranslation(isPreview ? "activemq.assessing" : "activemq.importing"));
         int request = requests;
         inBackground(
                 () -> result.add(imports.run(given, isPreview, isForced)),
@@ -148,6 +149,8 @@ public final class ActiveMqView extends ConsoleView {
                         count(assessment, Result.TAKEN_OVER),
                         count(assessment, Result.DIFFERENT),
                         count(assessment, Result.UNSUPPORTED)));
+        notes.add(
+                new ListItem(getTranslation("activemq.files", String.join(", ", files.keySet()))));
         assessment.notes().forEach(note -> notes.add(new ListItem(ErrorMessages.translate(note))));
         for (Text obstacle : assessment.obstacles()) {
             ListItem item = new ListItem(ErrorMessages.translate(obstacle));
@@ -163,7 +166,11 @@ public final class ActiveMqView extends ConsoleView {
             event.getOutputStream().write(file);
         });
         download.setVisible(true);
-        report.setItems(assessment.items());
+        // What needs the operator's attention comes first.
+        report.setItems(
+                assessment.items().stream()
+                        .sorted(Comparator.comparing(Item::result).reversed())
+                        .toList());
         report.setVisible(true);
         if (!isPreview) {
             files.clear();

@@ -157,12 +157,12 @@ final class BridgeRoutesTest extends ClassicFixture {
 
     @Test
     void aTargetThatWasAddedToAnImportedRouteGetsItsCopies() throws Exception {
-        startClassic(ClassicBroker.copying("I.ORDERS", "I.AUDIT"));
+        startClassic(ClassicBroker.copying("EDIT.ORDERS", "EDIT.AUDIT"));
         String xml =
                 """
                 <broker><destinationInterceptors><virtualDestinationInterceptor>
-                  <virtualDestinations><compositeQueue name="I.ORDERS" forwardOnly="false">
-                    <forwardTo><queue physicalName="I.AUDIT"/></forwardTo>
+                  <virtualDestinations><compositeQueue name="EDIT.ORDERS" forwardOnly="false">
+                    <forwardTo><queue physicalName="EDIT.AUDIT"/></forwardTo>
                   </compositeQueue></virtualDestinations>
                 </virtualDestinationInterceptor></destinationInterceptors></broker>
                 """;
@@ -172,20 +172,20 @@ final class BridgeRoutesTest extends ClassicFixture {
                 admin.api()
                         .post("/activemq/import", Map.of("files", files, "preview", true))
                         .toString()
-                        .replaceFirst(".*(activemq\\.I\\.ORDERS-\\p{XDigit}+).*", "$1");
-        route(name, "copy", "queue://I.ORDERS", "queue://I.AUDIT");
-        classic.createQueue("I.ADDED");
-        theirs.sendNumbers("I.ORDERS", 0, 10);
-        bridge("in", "INBOUND", "I.>");
+                        .replaceFirst(".*(activemq\\.EDIT\\.ORDERS-\\p{XDigit}+).*", "$1");
+        route(name, "copy", "queue://EDIT.ORDERS", "queue://EDIT.AUDIT");
+        classic.createQueue("EDIT.ADDED");
+        theirs.sendNumbers("EDIT.ORDERS", 0, 10);
+        bridge("in", "INBOUND", "EDIT.>");
         admin.await("in", "moved", 20);
-        assertEquals(10, admin.depth("I.AUDIT"));
+        assertEquals(10, admin.depth("EDIT.AUDIT"));
         delete("in");
 
-        route(name, "copy", "queue://I.ORDERS", "queue://I.AUDIT", "queue://I.ADDED");
-        theirs.sendNumbers("I.ORDERS", 10, 20);
-        bridge("in", "INBOUND", "I.>");
+        route(name, "copy", "queue://EDIT.ORDERS", "queue://EDIT.AUDIT", "queue://EDIT.ADDED");
+        theirs.sendNumbers("EDIT.ORDERS", 10, 20);
+        bridge("in", "INBOUND", "EDIT.>");
         admin.await("in", "moved", 20);
-        assertEquals(10, admin.depth("I.ADDED"));
+        assertEquals(10, admin.depth("EDIT.ADDED"));
     }
 
     @Test

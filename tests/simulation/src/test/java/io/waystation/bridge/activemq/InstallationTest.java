@@ -166,13 +166,16 @@ final class InstallationTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"tcp://127.0.0.1:61616", "amqp+ssl://0.0.0.0:5671?needClientAuth=true"})
-    void aConnectorThatAdmitsFewerClientsIsARisk(String uri) {
+    @CsvSource({
+        "tcp://127.0.0.1:61616, ACTIVEMQ_CONNECTOR_LOCAL",
+        "amqp+ssl://0.0.0.0:5671?needClientAuth=true, ACTIVEMQ_CONNECTOR_LIMITS"
+    })
+    void aConnectorThatAdmitsFewerClientsIsARisk(String uri, String risk) {
         Installation read =
                 Samples.broker(
                         "<transportConnectors><transportConnector uri='%s'/></transportConnectors>"
                                 .formatted(uri));
-        assertEquals(List.of("ACTIVEMQ_CONNECTOR_LIMITS"), Samples.risks(read));
+        assertEquals(List.of(risk), Samples.risks(read));
     }
 
     @ParameterizedTest

@@ -64,7 +64,9 @@ public final class NodeJoin {
                 token.replacedName().orElse(""),
                 token.replacedZone().orElse(now.zone()),
                 now.staysOnLoopback()
-                        ? NetworkProbe.sourceAddress(token).orElse(now.address())
+                        ? NetworkProbe.sourceAddress(token)
+                                .filter(source -> !NodePlan.isLocal(source))
+                                .orElse(now.address())
                         : now.address());
     }
 
