@@ -1,11 +1,13 @@
 package io.waystation.bridge.transfer;
 
+import io.waystation.bridge.config.Bridge;
 import io.waystation.bridge.home.HomeDestinations;
 import io.waystation.bridge.vendor.Advisories;
 import io.waystation.wire.jms.JmsAddress;
 import io.waystation.wire.jms.MessageRoute;
 
 import java.util.HashSet;
+import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -19,10 +21,12 @@ import java.util.stream.Collectors;
 final class Routing {
     final Routes routes;
 
+    private final HomeDestinations home;
     private final Advisories advisories;
     private final Peers peers;
 
     Routing(HomeDestinations home, Advisories advisories, Peers peers) {
+        this.home = home;
         routes = new Routes(home);
         this.advisories = advisories;
         this.peers = peers;
@@ -50,7 +54,7 @@ final class Routing {
     /** Returns those that the remote broker lists, and those that a bridge names. */
     private Set<JmsAddress> remoteDestinations() {
         Set<JmsAddress> all = new HashSet<>();
-        advisories.destinations().orElse(Set.of()).stream()
+        advisories.destinations().orElseGet(this::matchedByPatterns).stream()
                 .map(peers::localOf)
                 .filter(Objects::nonNull)
                 .forEach(all::add);
@@ -58,5 +62,18 @@ final class Routing {
                 .filter(each -> !each.hasPattern())
                 .forEach(each -> all.add(each.localAddress()));
         return all;
+    }
+
+    /** Stands in for an unknown list, because a pattern's bridge may bring those copies later. */
+    private Set<JmsAddress> matchedByPatterns() {
+        List<Bridge> inbound =
+                peers.all().stream()
+                        .filter(each -> each.hasPattern() && each.movesInbound())
+                        .toList();
+        return inbound.isEmpty()
+                ? Set.of()
+                : home.backlogs().keySet().stream()
+                        .filter(queue -> inbound.stream().anyMatch(each -> each.covers(queue)))
+                        .collect(Collectors.toSet());
     }
 }
