@@ -47,6 +47,9 @@ final class Routing {
             return Set.of();
         }
         Set<JmsAddress> remote = remoteDestinations();
+        if (advisories.destinations().isEmpty()) {
+            remote.addAll(matchedByPatterns());
+        }
         Set<JmsAddress> own = ownTargets(Set.of(source));
         return routes.from(source).stream()
                 .filter(each -> !each.isForward() && (isDeclared(each) || isDefault(each)))
@@ -99,7 +102,7 @@ final class Routing {
     /** Returns those that the remote broker lists, and those that a bridge names. */
     private Set<JmsAddress> remoteDestinations() {
         Set<JmsAddress> all = new HashSet<>();
-        advisories.destinations().orElseGet(this::matchedByPatterns).stream()
+        advisories.destinations().orElse(Set.of()).stream()
                 .map(peers::localOf)
                 .filter(Objects::nonNull)
                 .forEach(all::add);
