@@ -20,10 +20,12 @@ final class ChosenProtocolsConsoleTest {
     @Test
     void theWizardInstallsWhatIsChosenAndReportsAPortInUse() throws IOException {
         Browser.assumeInstalled();
-        int port = FreePorts.allocate(2);
+        int port = FreePorts.allocate(4);
         node =
                 ConsoleNode.startProcess(
-                        "protocol.ports=openwire@%d,stomp@%d".formatted(port, port + 1));
+                        "protocol.ports=openwire@%d,stomp@%d".formatted(port, port + 1),
+                        "transport.port=" + (port + 2),
+                        "hazelcast.port=" + (port + 3));
         browser = Browser.open(node.url(), "en-US");
         ConsoleNode.setUp(browser, node.home());
         browser.go("/guide");
