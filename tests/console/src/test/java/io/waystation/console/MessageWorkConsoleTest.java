@@ -149,6 +149,7 @@ final class MessageWorkConsoleTest {
                 node.run("jms", "cancel", "--job", job, "--dry-run").findValue("messages").asInt());
 
         browser.go("/messages?topic=jms-scheduled%3A");
+        browser.clickCell("#messages", "reminder 1");
         browser.seeText("#detail", "reminder 1");
         picture("scheduled");
         browser.click("#jms-cancel-one");
@@ -168,7 +169,7 @@ final class MessageWorkConsoleTest {
         assertEquals(
                 List.of(), node.query("jms", "scheduled", "REMINDERS").findValuesAsText("preview"));
         assertEquals(
-                List.of("reminder 2", "reminder 3"),
+                List.of("later", "reminder 2", "reminder 3"),
                 node.query("jms", "scheduled").findValuesAsText("preview"));
     }
 

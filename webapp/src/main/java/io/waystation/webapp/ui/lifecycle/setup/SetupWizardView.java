@@ -63,7 +63,7 @@ public final class SetupWizardView extends ConsoleView {
                     List.of(node.name, node.zone, displayName),
                     List.of(node.address, node.forwarded, node.joinToken),
                     List.of(strategy),
-                    List.of(protocols, changes, loopback, security));
+                    List.of(changes, loopback, security, protocols));
 
     private final H3 title = new H3();
     private final Paragraph help = new Paragraph();
