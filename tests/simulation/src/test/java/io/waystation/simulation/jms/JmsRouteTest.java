@@ -19,7 +19,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.waystation.broker.jms.request.Caller;
 import io.waystation.broker.jms.store.Table;
+import io.waystation.internal.access.ClientRights;
+import io.waystation.internal.access.Permission;
+import io.waystation.internal.access.Permissions;
 import io.waystation.spi.cluster.FeatureLevel;
 import io.waystation.wire.WireException;
 import io.waystation.wire.jms.FullDestination;
@@ -87,6 +91,50 @@ final class JmsRouteTest {
         node.crash();
         client.send(numbered(IN, 0));
         assertEquals(List.of("m0"), consume(IN));
+        node.assertEmpty();
+    }
+
+    @Test
+    void onlyAnAdministratorCanSayWhatAnotherBrokerHasDone() {
+        client.putRoute("audit copy queue://IN queue://A,queue://B");
+        JmsFields pastTheRoute =
+                new JmsFields()
+                        .with(JmsField.MESSAGES, List.of(message(IN, "bridged").encode()))
+                        .with(
+                                JmsField.COPIED_TO,
+                                List.of(new JmsFields().with(JmsField.DESTINATION, A)));
+        JmsFields deadLetter =
+                message(IN, "dead")
+                        .with(JmsField.DEAD_LETTER, true)
+                        .with(
+                                PROPERTIES,
+                                Map.of(
+                                        "JMS_WaystationOrigin",
+                                        "A",
+                                        "JMS_WaystationOriginKind",
+                                        "queue"));
+        Permissions all = new Permissions(Map.of("IN", Permission.PUB));
+        ModelClient user =
+                node.connect(new Caller(new ClientRights("shop", "secret", false, all, all)));
+        JmsFields copy = message(IN, "copy").with(JmsField.COPY_OF, A);
+        for (Runnable send :
+                List.<Runnable>of(
+                        () -> user.call(JmsOperation.SEND, pastTheRoute),
+                        () -> user.send(deadLetter),
+                        () -> user.send(copy))) {
+            String refusal = assertThrows(WireException.class, send::run).getMessage();
+            assertTrue(refusal.contains("not an administrator"), refusal);
+        }
+
+        client.call(JmsOperation.SEND, pastTheRoute);
+        client.send(deadLetter);
+        node.crash();
+        assertEquals(
+                1,
+                client.transfer(JmsCommand.RETRY, new JmsFields().with(JmsField.DESTINATION, IN)));
+        assertEquals(List.of("bridged"), consume(IN));
+        assertEquals(List.of("dead"), consume(A));
+        assertEquals(List.of("bridged"), consume(B));
         node.assertEmpty();
     }
 
