@@ -1,5 +1,6 @@
 package io.waystation.bridge.transfer;
 
+import io.waystation.bridge.config.Bridge;
 import io.waystation.bridge.home.HomeDestinations;
 import io.waystation.bridge.vendor.Advisories;
 import io.waystation.bridge.vendor.ImportedRoutes;
@@ -7,6 +8,7 @@ import io.waystation.wire.jms.JmsAddress;
 import io.waystation.wire.jms.MessageRoute;
 
 import java.util.HashSet;
+import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -19,6 +21,7 @@ import java.util.stream.Collectors;
 final class Routing {
     final Routes routes;
 
+    private final HomeDestinations home;
     private final Advisories advisories;
     private final Peers peers;
     private final String broker;
@@ -30,6 +33,7 @@ final class Routing {
             Peers peers,
             String broker,
             boolean isClassic) {
+        this.home = home;
         routes = new Routes(home);
         this.advisories = advisories;
         this.peers = peers;
@@ -43,6 +47,9 @@ final class Routing {
             return Set.of();
         }
         Set<JmsAddress> remote = remoteDestinations();
+        if (advisories.destinations().isEmpty()) {
+            remote.addAll(matchedByPatterns());
+        }
         Set<JmsAddress> own = ownTargets(Set.of(source));
         return routes.from(source).stream()
                 .filter(each -> !each.isForward() && (isDeclared(each) || isDefault(each)))
@@ -106,5 +113,18 @@ final class Routing {
                 .filter(each -> !each.hasPattern())
                 .forEach(each -> all.add(each.localAddress()));
         return all;
+    }
+
+    /** Stands in for an unknown list, because a pattern's bridge may bring those copies later. */
+    private Set<JmsAddress> matchedByPatterns() {
+        List<Bridge> inbound =
+                peers.all().stream()
+                        .filter(each -> each.hasPattern() && each.movesInbound())
+                        .toList();
+        return inbound.isEmpty()
+                ? Set.of()
+                : home.backlogs().keySet().stream()
+                        .filter(queue -> inbound.stream().anyMatch(each -> each.covers(queue)))
+                        .collect(Collectors.toSet());
     }
 }
