@@ -8,6 +8,7 @@ import com.vaadin.flow.server.VaadinServlet;
 import io.waystation.management.Role;
 import io.waystation.management.service.Operator;
 
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -28,7 +29,10 @@ public record Menu(List<Entry> entries, List<Page> unlisted) {
 
         private Entry with(List<PluginTab> tabs) {
             Stream<Page> added =
-                    tabs.stream().filter(tab -> tab.entry().equals(titleKey)).map(PluginTab::page);
+                    tabs.stream()
+                            .filter(tab -> tab.entry().equals(titleKey))
+                            .map(PluginTab::page)
+                            .sorted(Comparator.comparing(Page::titleKey));
             return new Entry(titleKey, icon, Stream.concat(pages.stream(), added).toList());
         }
 

@@ -62,7 +62,11 @@ public final class BridgesView extends LiveView<BridgesView.Content> {
         action(Bridges.CHANGE_BRIDGE, "bridge-create", bridgeDialogs::create);
         problems.setId("bridge-problems");
         add(
-                new Panel(getTranslation("bridges.title"), bridgeGrid(bridgeDialogs), problems),
+                new Panel(
+                        getTranslation("bridges.title"),
+                        bridgeGrid(bridgeDialogs),
+                        problems,
+                        new Paragraph(getTranslation("bridges.figuresNote"))),
                 queuePanel,
                 new Panel(getTranslation("bridges.brokers"), brokerGrid(brokerDialogs)),
                 new Paragraph(getTranslation("bridges.siteNote")));
@@ -214,7 +218,8 @@ public final class BridgesView extends LiveView<BridgesView.Content> {
 
     private String route(Bridge bridge) {
         return getTranslation(
-                "bridges.route." + bridge.direction(),
+                (bridge.hasPattern() ? "bridges.patternRoute." : "bridges.route.")
+                        + bridge.direction(),
                 getTranslation("bridges.kind." + bridge.kind()),
                 bridge.destination(),
                 bridge.broker(),

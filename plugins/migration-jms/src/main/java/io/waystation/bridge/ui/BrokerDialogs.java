@@ -175,7 +175,7 @@ record BrokerDialogs(ConsoleView view) {
     }
 
     void delete(RemoteBroker broker) {
-        new Form(view, view.getTranslation("bridges.delete", broker.name()))
+        new Form(view, view.getTranslation("bridges.deleteBroker", broker.name()))
                 .with(new Paragraph(view.getTranslation("bridges.deleteBrokerHelp")))
                 .destructive()
                 .open("button.bridge-delete", () -> brokers().delete(broker.name()));
