@@ -5,10 +5,12 @@ import io.waystation.drill.cluster.FreePorts;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
 
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.util.List;
 
 /** Tests the wizard's question for the clients, and the addresses that follow it. */
 @Tag("full")
@@ -18,7 +20,8 @@ final class ChosenProtocolsConsoleTest {
     @AutoClose private ConsoleNode node;
 
     @Test
-    void theWizardInstallsWhatIsChosenAndReportsAPortInUse() throws IOException {
+    @CarriesOut(view = "Set up this node", value = "INSTALL_PLUGIN")
+    void theWizardInstallsWhatIsChosenAndReportsAPortInUse(TestInfo test) throws IOException {
         Browser.assumeInstalled();
         int port = FreePorts.allocate(4);
         node =
@@ -52,5 +55,6 @@ final class ChosenProtocolsConsoleTest {
         browser.choose("#language", "中文");
         browser.seeText("#client-addresses", "浏览器中的 STOMP");
         browser.picture("application-addresses-zh");
+        AuditRecords.check(test, List.of(node.home()));
     }
 }
