@@ -191,6 +191,14 @@ final class BridgeScheduleTest extends ClassicFixture {
         admin.control("in", "resume");
         awaitScheduledIn("P.LAST");
         assertEquals(2, admin.depth("P.REUSED"));
+
+        String idAtClassic =
+                admin.api()
+                        .get("/jms/scheduled?name=P.LAST")
+                        .at("/messages/0/properties/scheduledJobId")
+                        .asText();
+        admin.api().post("/jms/scheduled/cancel", Map.of("jobId", idAtClassic));
+        assertEquals(0, admin.depth("P.LAST"));
     }
 
     /** Jobs move in the order of their due times, so a late one marks the end of a pass. */

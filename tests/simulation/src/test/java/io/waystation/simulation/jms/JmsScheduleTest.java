@@ -90,6 +90,19 @@ final class JmsScheduleTest {
     }
 
     @Test
+    void aMovedMessageIsCancelledByTheIdThatActiveMqGaveIt() {
+        String id = "ID:shop-1:1:1:7";
+        Map<String, Object> job = Map.of("scheduledJobId", id);
+        client.send(
+                at(A, "moved", 0).with(JmsField.MESSAGE_ID, id).with(PROPERTIES, job),
+                at(A, "forwarded", 1).with(JmsField.MESSAGE_ID, "ID:other").with(PROPERTIES, job),
+                at(A, "no job", 2).with(JmsField.MESSAGE_ID, id));
+
+        assertEquals(1, cancel(client, job(fields(NAME, id))));
+        assertEquals(List.of("forwarded", "no job"), bodies(list(client, new JmsFields())));
+    }
+
+    @Test
     void aMessageThatWaitsForARedeliveryIsNotScheduled() {
         client.configure(A, "redeliveryDelayMs", HOUR_MS);
         client.configure(B, "messagesMax", 0L);

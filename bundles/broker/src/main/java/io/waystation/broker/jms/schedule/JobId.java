@@ -9,7 +9,12 @@ record JobId(long dueMs, long payload) {
     private static final Pattern FORM = Pattern.compile("([0-9a-z]{1,13})-([0-9a-z]{1,13})");
     private static final JobId NONE = new JobId(0, 0);
 
-    /** Any other text, such as an id that ActiveMQ has issued, identifies no message. */
+    /** Returns whether a text is a job id that ActiveMQ has issued. */
+    static boolean isActiveMqs(String text) {
+        return text.startsWith("ID:");
+    }
+
+    /** Any other text identifies no message. */
     static JobId parse(String text) {
         Matcher parts = FORM.matcher(text);
         try {

@@ -171,7 +171,8 @@ public final class ScheduleRequests {
 
         private ScheduleScan scan() {
             Object id = arguments.get(JmsCommand.JOB_ID);
-            JobId only = id == null ? null : JobId.parse(id.toString());
+            String movedId = id != null && JobId.isActiveMqs(id.toString()) ? id.toString() : null;
+            JobId only = id == null || movedId != null ? null : JobId.parse(id.toString());
             long fromMs = Math.max(time(JmsCommand.FROM_MS, 0), store.clock().wallMs());
             long toMs = time(JmsCommand.TO_MS, Long.MAX_VALUE);
             if (only != null) {
@@ -183,6 +184,7 @@ public final class ScheduleRequests {
                     fromMs > progress[1] ? 0 : progress[2],
                     toMs,
                     only,
+                    movedId,
                     Selector.parse(request.get(JmsField.SELECTOR, "")),
                     Math.clamp(request.get(JmsField.COUNT, PAGE_SIZE_MAX), 1, PAGE_SIZE_MAX));
         }

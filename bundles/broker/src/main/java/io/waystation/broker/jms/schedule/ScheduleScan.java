@@ -4,6 +4,7 @@ import io.waystation.broker.jms.queue.WorkBudget;
 import io.waystation.broker.jms.selector.Selector;
 import io.waystation.broker.jms.store.CommittedRows;
 import io.waystation.broker.jms.store.Table;
+import io.waystation.wire.jms.JmsField;
 import io.waystation.wire.jms.JmsFields;
 import io.waystation.wire.jms.JmsProtocol;
 
@@ -26,9 +27,16 @@ import java.util.Queue;
  * @param fromOrder the sort key at which the search begins among the rows due at {@code fromMs}
  * @param toMs the last due time, inclusive
  * @param only the one message to find, or null for all
+ * @param movedId the job id that the one message had before a bridge moved it, or null for all
  */
 record ScheduleScan(
-        long fromMs, long fromOrder, long toMs, @Nullable JobId only, Selector selector, int max) {
+        long fromMs,
+        long fromOrder,
+        long toMs,
+        @Nullable JobId only,
+        @Nullable String movedId,
+        Selector selector,
+        int max) {
     private static final int STEP_ROWS = 65_536;
     private static final int STEP_COPIES = 1_024;
     private static final int BUFFERED_ROWS = 4_096;
@@ -105,7 +113,15 @@ record ScheduleScan(
                 Math.min(copy.message().bytes(), JmsProtocol.HEADER_BYTES_MAX)
                         + selector.text().length());
         JmsFields stored = headers.of(copy.message().payload());
-        return stored != null && selector.matches(stored, 1) ? stored : null;
+        return stored != null && hasMovedId(stored) && selector.matches(stored, 1) ? stored : null;
+    }
+
+    /** A bridge makes the job's id the message's. Applications may copy the property. */
+    private boolean hasMovedId(JmsFields stored) {
+        return movedId == null
+                || (movedId.equals(stored.find(JmsField.MESSAGE_ID))
+                        && movedId.equals(
+                                stored.get(JmsField.PROPERTIES, Map.of()).get("scheduledJobId")));
     }
 
     /** The next rows of one subscription. */
