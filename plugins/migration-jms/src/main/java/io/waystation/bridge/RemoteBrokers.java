@@ -121,7 +121,7 @@ public final class RemoteBrokers {
     public RemoteBroker upload(String name, String file, @Body byte[] content) {
         return context.apply(
                 CHANGE_REMOTE_BROKER,
-                new Change(name, "", file + " SHA-256 " + Sha256.hex(content)),
+                new Change(name + "/" + file, "", "SHA-256 " + Sha256.hex(content)),
                 () -> {
                     store.refresh();
                     RemoteBroker broker = Definitions.in(store).broker(name);
@@ -154,7 +154,7 @@ public final class RemoteBrokers {
     public RemoteBroker deleteFile(String name, String file) {
         return context.apply(
                 CHANGE_REMOTE_BROKER,
-                new Change(name, file, ""),
+                new Change(name + "/" + file, "", "deleted"),
                 () ->
                         changeFiles(
                                 name,

@@ -168,8 +168,7 @@ public final class Sessions {
         String cause =
                 signature == null
                         ? "the request has no access key"
-                        : "the access key is unknown, or the request is not signed with its secret"
-                                + " key";
+                        : "the access key is unknown, or its secret key is wrong";
         throw new ProtocolException(Reason.UNAUTHENTICATED, node.access().lockout().orElse(cause));
     }
 

@@ -1,8 +1,11 @@
 package io.waystation.management.monitoring.metrics;
 
 import io.waystation.management.Resource;
+import io.waystation.wire.jms.BridgeQueues;
 import io.waystation.wire.jms.JmsFigures;
 import io.waystation.wire.jms.JmsProtocol;
+
+import java.util.Map;
 
 /**
  * The sampled figures of a JMS destination. The counts never fall while this node runs, although
@@ -42,6 +45,12 @@ public record JmsLoad(
 
     public String subject() {
         return subject(type, name);
+    }
+
+    /** Returns whether a bridge keeps this queue for itself, given all loads by their subjects. */
+    boolean belongsToBridge(Map<String, JmsLoad> all) {
+        return type.equals("queue")
+                && BridgeQueues.contains(name, other -> all.containsKey(subject(type, other)));
     }
 
     /** Returns the destination that a {@linkplain #subject() subject} names. */

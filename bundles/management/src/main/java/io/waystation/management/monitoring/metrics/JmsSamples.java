@@ -127,7 +127,9 @@ public final class JmsSamples {
         }
         exported = JmsSelection.select(all, exported, EXPORTED_MAX);
         if (charted.size() < CHARTED_MAX || nowMs - chartedAtMs >= SELECTION_INTERVAL_MS) {
-            charted = JmsSelection.select(all, charted, CHARTED_MAX);
+            Map<String, JmsLoad> listed = new LinkedHashMap<>(all);
+            listed.values().removeIf(load -> load.belongsToBridge(all));
+            charted = JmsSelection.select(listed, charted, CHARTED_MAX);
             chartedAtMs = nowMs;
         }
         measured =

@@ -1,7 +1,5 @@
 package io.waystation.management.monitoring.metrics;
 
-import io.waystation.wire.jms.BridgeQueues;
-
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -37,13 +35,7 @@ public final class VisibleSample {
     /** Returns all but the bridges' own queues. */
     public Stream<JmsLoad> all() {
         return sample.destinations().values().stream()
-                .filter(load -> isVisible.test(load) && !belongsToBridge(load));
-    }
-
-    private boolean belongsToBridge(JmsLoad load) {
-        return load.type().equals("queue")
-                && BridgeQueues.contains(
-                        load.name(),
-                        name -> sample.destinations().containsKey(JmsLoad.subject("queue", name)));
+                .filter(load ->
+                        isVisible.test(load) && !load.belongsToBridge(sample.destinations()));
     }
 }

@@ -1008,11 +1008,11 @@
   en:
     title: JMS dead letters
     message: "Dead letters in JMS {of}: {value}"
-    remedy: Redeliver or delete them.
+    remedy: Retry or purge them.
   zh:
     title: JMS 死信
     message: JMS {of} 中有 {value} 条死信
-    remedy: 请重新投递或删除。
+    remedy: 请重试或清空。
   button: jms-open
   manual: tasks/monitoring.md#jms-alarms
   ownKind: true
