@@ -100,7 +100,16 @@ final class JobMover {
             counts = remaining.isEmpty() && !census.nameless().isEmpty() ? null : remaining;
             List<Text> notices = new ArrayList<>(List.of(census.periodic(), census.nameless()));
             Set<JmsAddress> movable = bridge.paused() ? Set.of() : movable(census, notices);
-            if (!movable.isEmpty()) {
+            if (!movable.isEmpty() && scheduler.mayHideAny()) {
+                // A hidden job can have the id of a visible one, and be removed in its place.
+                notices.add(
+                        Text.of(
+                                "BRIDGE_JOBS_HELD",
+                                "The scheduled messages stay at {0} while it may have some that it"
+                                    + " does not show, because they have waited longer than their"
+                                    + " time to live",
+                                bridge.broker()));
+            } else if (!movable.isEmpty()) {
                 transfer.destinations.ensureOwn(transfer.movedJobs.queue());
                 movable.forEach(
                         each -> census.reachOf(each).forEach(transfer.destinations::ensure));

@@ -18,6 +18,7 @@ import javax.jms.DeliveryMode;
 import javax.jms.JMSException;
 import javax.jms.Message;
 import javax.jms.MessageConsumer;
+import javax.jms.Queue;
 
 /** Tests the move of scheduled messages. */
 @Tag("full")
@@ -170,6 +171,24 @@ final class BridgeScheduleTest extends ClassicFixture {
         assertFalse(jobs.contains("L.TWIN"), () -> jobs);
         admin.await("in", "problem", ".*for L.TWIN stay at old.*same id.*");
         assertEquals(2, jobsAtClassic());
+    }
+
+    @Test
+    void noneMovesWhileARemovalCouldTakeAHiddenOne() throws Exception {
+        startClassic(_ -> {});
+        Queue twins = theirs.session.createQueue("Q.TWINS");
+        ClassicBroker.restartJobNumbers();
+        theirs.producer.send(twins, job("hidden", HOUR_MS), DeliveryMode.PERSISTENT, 4, 1);
+        ClassicBroker.restartJobNumbers();
+        theirs.producer.send(twins, job("visible", 2 * HOUR_MS));
+        bridge("in", "INBOUND", "Q.>");
+        admin.await(
+                "in", "problem", ".*stay at old while it may have some that it does not show.*");
+        assertEquals(2, jobsAtClassic());
+
+        var scheduler = classic.service.getJobSchedulerStore().getJobScheduler("JMS");
+        scheduler.remove(scheduler.getNextScheduleTime());
+        admin.await("in", "moved", 1);
     }
 
     @Test
