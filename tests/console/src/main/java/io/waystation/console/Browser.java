@@ -320,6 +320,8 @@ final class Browser implements AutoCloseable {
                                                         + ".shadowRoot"
                                                         + ".querySelector('input[type=file]')",
                                                 css));
+        // The component's button does so too. The driver would otherwise add to the earlier files.
+        script("arguments[0].value = ''", input);
         Gestures.record();
         input.sendKeys(file.toAbsolutePath().toString());
     }
