@@ -95,7 +95,7 @@ final class BridgeRestoreTest {
             cluster.command("n1", "backup", "create", "--no-encryption", "--to", backup);
             // Without its broker, the bridge leaves the subscription there.
             admin.api().put("/bridge-brokers/activemq", Map.of("password", "wrong"));
-            admin.api().delete("/bridges/orders");
+            admin.api().delete("/bridges/orders?force=true");
             admin.api().delete("/bridges/prices?force=true");
             admin.api().delete("/cluster-plugins/migration-jms");
         }
