@@ -22,6 +22,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 import javax.jms.Destination;
 import javax.jms.JMSException;
@@ -51,6 +52,9 @@ final class JobMover {
     private final Bridge bridge;
     private volatile @Nullable Map<JmsAddress, Long> counts;
     private volatile Text notice = Text.EMPTY;
+
+    /** The remote broker's connections before the current count; null if they are unknown. */
+    private @Nullable Set<String> connections;
 
     JobMover(Transfer transfer) {
         this.transfer = transfer;
@@ -100,7 +104,8 @@ final class JobMover {
             counts = remaining.isEmpty() && !census.nameless().isEmpty() ? null : remaining;
             List<Text> notices = new ArrayList<>(List.of(census.periodic(), census.nameless()));
             Set<JmsAddress> movable = bridge.paused() ? Set.of() : movable(census, notices);
-            if (!movable.isEmpty() && scheduler.mayHideAny()) {
+            Set<String> senders = movable.isEmpty() ? null : possibleSenders(notices);
+            if (senders != null && scheduler.mayHideAny()) {
                 // A hidden job can have the id of a visible one, and be removed in its place.
                 notices.add(
                         Text.of(
@@ -109,7 +114,7 @@ final class JobMover {
                                     + " does not show, because they have waited longer than their"
                                     + " time to live",
                                 bridge.broker()));
-            } else if (!movable.isEmpty()) {
+            } else if (senders != null) {
                 transfer.destinations.ensureOwn(transfer.movedJobs.queue());
                 movable.forEach(
                         each -> census.reachOf(each).forEach(transfer.destinations::ensure));
@@ -120,6 +125,7 @@ final class JobMover {
                             if (local != null
                                     && movable.contains(local)
                                     && !job.repeats()
+                                    && hasLeft(job, local, senders, notices)
                                     && hasOwnId(job, local, census, notices)
                                     && move(scheduler, job, local, notices)) {
                                 remaining.computeIfPresent(
@@ -202,6 +208,45 @@ final class JobMover {
             }
         }
         return movable;
+    }
+
+    /** Returns the connections that were open before or after the count; null if unknown. */
+    private @Nullable Set<String> possibleSenders(List<Text> notices) {
+        Set<String> before = connections;
+        try {
+            Set<String> after = transfer.advisories.connections();
+            connections = after;
+            return before == null
+                    ? null
+                    : Stream.concat(before.stream(), after.stream()).collect(Collectors.toSet());
+        } catch (JMSException e) {
+            connections = null;
+            notices.add(
+                    Text.of(
+                            "BRIDGE_SENDERS_UNKNOWN",
+                            "The scheduled messages stay at {0}, because its connections are"
+                                + " unknown ({1}). Turn its advisorySupport on, and let the user"
+                                + " read ActiveMQ.Advisory.>",
+                            bridge.broker(),
+                            VendorErrors.summary(e)));
+            return null;
+        }
+    }
+
+    /** A sender that is still there may cancel its job, or send another that gets the same id. */
+    private boolean hasLeft(
+            JobScheduler.Job job, JmsAddress local, Set<String> senders, List<Text> notices) {
+        boolean isConnected = senders.contains(job.sender());
+        if (isConnected && notices.stream().allMatch(Text::isEmpty)) {
+            notices.add(
+                    Text.of(
+                            "BRIDGE_JOBS_SENDER",
+                            "Some scheduled messages for {0} stay at {1} until their sender has"
+                                    + " left that broker",
+                            local.name(),
+                            bridge.broker()));
+        }
+        return !isConnected;
     }
 
     /** Where several jobs have an id, a removal can take the wrong one. */

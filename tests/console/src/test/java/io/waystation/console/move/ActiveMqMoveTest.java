@@ -84,7 +84,9 @@ final class ActiveMqMoveTest {
         }
         Shop oldProducer = keep(new Shop(oldSite, "shop", deliveries));
         leaveBacklog(oldProducer);
-        keep(new Shop(oldSite, "shop", new Deliveries())).send(REMINDERS, Duration.ofDays(1));
+        try (Shop reminding = new Shop(oldSite, "shop", new Deliveries())) {
+            reminding.send(REMINDERS, Duration.ofDays(1));
+        }
 
         // The limit keeps half of these messages at Classic until the master has been killed.
         run("jms put-policy ORDERS.ABROAD.> messagesMax=" + BACKLOG / 2);
@@ -106,6 +108,7 @@ final class ActiveMqMoveTest {
         after.work();
         isMoved.set(true);
         traffic.get();
+        oldProducer.close();
 
         await().until(() -> queue(DEAD_LETTER_QUEUE).required("depth").asInt() == DEAD_LETTERS);
         run("jms retry " + DEAD_LETTER_QUEUE);

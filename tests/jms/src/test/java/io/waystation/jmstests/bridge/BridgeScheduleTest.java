@@ -8,11 +8,15 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
+import org.apache.activemq.advisory.AdvisoryBroker;
+import org.apache.activemq.broker.Broker;
+import org.apache.activemq.broker.BrokerService;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 
 import javax.jms.DeliveryMode;
 import javax.jms.JMSException;
@@ -27,7 +31,14 @@ final class BridgeScheduleTest extends ClassicFixture {
     private static final long HOUR_MS = 3_600_000;
 
     /** Just long enough for the bridge to take a job. */
-    private static final long SOON_MS = 28_000;
+    private static final long SOON_MS = 35_000;
+
+    /** The test's connection then looks like that of a sender which has left, and may return. */
+    private void startWithAbsentSender(Consumer<BrokerService> setUp) throws Exception {
+        startClassic(setUp);
+        Broker advisor = classic.service.getBroker().getAdaptor(AdvisoryBroker.class);
+        ((AdvisoryBroker) advisor).getAdvisoryConnections().clear();
+    }
 
     private Message job(String text, long delayMs) throws JMSException {
         Message message = theirs.session.createTextMessage(text);
@@ -45,7 +56,7 @@ final class BridgeScheduleTest extends ClassicFixture {
 
     @Test
     void theyMoveWithTheirDueTimeAndArriveOnceEvenIfTheyAlsoFire() throws Exception {
-        startClassic(_ -> {});
+        startWithAbsentSender(_ -> {});
         String topic = "VirtualTopic.Later";
         String consumerQueue = "Consumer.A." + topic;
         classic.createQueue(consumerQueue);
@@ -95,7 +106,7 @@ final class BridgeScheduleTest extends ClassicFixture {
 
     @Test
     void thoseThatCannotMoveAreShownAndPreventTheDeletion() throws Exception {
-        startClassic(_ -> {});
+        startWithAbsentSender(_ -> {});
         Message periodic = job("periodic", HOUR_MS);
         periodic.setIntProperty("AMQ_SCHEDULED_REPEAT", 3);
         theirs.send("J.PERIODIC", periodic);
@@ -122,7 +133,7 @@ final class BridgeScheduleTest extends ClassicFixture {
 
     @Test
     void thoseOfATopicWaitForItsRoutesAndItsLastSubscriber() throws Exception {
-        startClassic(_ -> {});
+        startWithAbsentSender(_ -> {});
         MessageConsumer subscriber =
                 theirs.session.createConsumer(theirs.session.createTopic("NEWS"));
         theirs.producer.send(theirs.session.createTopic("NEWS"), job("news", HOUR_MS));
@@ -144,7 +155,7 @@ final class BridgeScheduleTest extends ClassicFixture {
 
     @Test
     void goingBackWaitsForThemAndABrokerWithoutASchedulerHasNone() throws Exception {
-        startClassic(service -> service.setSchedulerSupport(false));
+        startWithAbsentSender(service -> service.setSchedulerSupport(false));
         bridge("in", "INBOUND", "K.>");
         admin.await("in", "scheduled", 0);
         delete("in");
@@ -159,7 +170,7 @@ final class BridgeScheduleTest extends ClassicFixture {
 
     @Test
     void thoseThatShareAnIdStayBecauseARemovalCouldTakeTheOther() throws Exception {
-        startClassic(_ -> {});
+        startWithAbsentSender(_ -> {});
         ClassicBroker.restartJobNumbers();
         theirs.send("UNBRIDGED", job("first", HOUR_MS));
         ClassicBroker.restartJobNumbers();
@@ -174,8 +185,24 @@ final class BridgeScheduleTest extends ClassicFixture {
     }
 
     @Test
-    void noneMovesWhileARemovalCouldTakeAHiddenOne() throws Exception {
+    void oneStaysWhileItsSenderIsConnected() throws Exception {
         startClassic(_ -> {});
+        theirs.send("R.STAYING", job("staying", HOUR_MS));
+        try (Application leaving = new Application(classic.factory().createConnection())) {
+            leaving.send("R.LEFT", job("left", 2 * HOUR_MS));
+        }
+        bridge("in", "INBOUND", "R.>");
+        awaitScheduledIn("R.LEFT");
+        assertEquals(0, admin.depth("R.STAYING"));
+        admin.await("in", "problem", ".*for R.STAYING stay at old until their sender has left.*");
+
+        theirs.close();
+        awaitScheduledIn("R.STAYING");
+    }
+
+    @Test
+    void noneMovesWhileARemovalCouldTakeAHiddenOne() throws Exception {
+        startWithAbsentSender(_ -> {});
         Queue twins = theirs.session.createQueue("Q.TWINS");
         ClassicBroker.restartJobNumbers();
         theirs.producer.send(twins, job("hidden", HOUR_MS), DeliveryMode.PERSISTENT, 4, 1);
@@ -193,7 +220,7 @@ final class BridgeScheduleTest extends ClassicFixture {
 
     @Test
     void theRecordOfAJobDoesNotCoverALaterOneWithItsId() throws Exception {
-        startClassic(_ -> {});
+        startWithAbsentSender(_ -> {});
         classic.denied.add("REMOVE");
         ClassicBroker.restartJobNumbers();
         theirs.send("P.REUSED", job("first", HOUR_MS));
@@ -228,7 +255,7 @@ final class BridgeScheduleTest extends ClassicFixture {
 
     @Test
     void oneThatARouteSelectsByItsTypeStays() throws Exception {
-        startClassic(ClassicBroker.copying("M.ORDERS", "M.AUDIT", "JMSType = 'large'"));
+        startWithAbsentSender(ClassicBroker.copying("M.ORDERS", "M.AUDIT", "JMSType = 'large'"));
         admin.api()
                 .put(
                         "/jms/routes/activemq.M",
@@ -253,7 +280,7 @@ final class BridgeScheduleTest extends ClassicFixture {
 
     @Test
     void oneWhoseDestinationHasNoValidNamePreventsTheDeletion() throws Exception {
-        startClassic(_ -> {});
+        startWithAbsentSender(_ -> {});
         theirs.send("N." + "x".repeat(300), job("long", HOUR_MS));
         bridge("all", "INBOUND", ">");
         JsonNode status = admin.await("all", "problem", ".*messages whose destination.*");
