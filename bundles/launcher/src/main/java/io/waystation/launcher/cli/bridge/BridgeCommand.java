@@ -59,12 +59,12 @@ public final class BridgeCommand extends CommandGroup {
                     "broker",
                     "state",
                     "node",
-                    "queues",
                     "depth",
-                    "scheduled",
                     "rate",
                     "moved",
-                    "setAside");
+                    "setAside",
+                    "queues",
+                    "scheduled");
             rows.valueStream()
                     .filter(row -> !isJson() && HEALTHY.contains(row.path("state").asText()))
                     .filter(row -> !row.path("problem").asText().isEmpty())
